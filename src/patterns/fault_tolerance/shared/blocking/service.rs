@@ -45,12 +45,8 @@ pub struct Job {
 /// What checks have to know of an event.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct LastEvent {
-    /// A thread has begun a request whose caller had given up.
-    pub late: bool,
     /// A thread has begun a request that was answered with an error before.
     pub in_vain: bool,
-    /// The next service was called without a permit from the breaker.
-    pub unpermitted: bool,
     /// A request was rejected while threads of its pool worked on another kind of request.
     pub crowded_out: bool,
 }
@@ -135,7 +131,6 @@ impl Service {
         if is_late && policy.deadline {
             return job.finish(false, cx);
         }
-        self.trail.0.late |= is_late;
         self.trail.0.in_vain |= job.is_answered;
         self.begun.0 = Some(job.origin(now));
 
@@ -161,7 +156,6 @@ impl Service {
             let breaker = self.breaker.get_or_insert_with(|| Breaker::new(&config, now));
             job.permit = breaker.ask(&config, now).ok();
             fails_fast = job.permit.is_none() && is_obeyed;
-            self.trail.0.unpermitted |= job.permit.is_none() && !is_obeyed;
         }
 
         if !fails_fast && let Some(next) = policy.next {

@@ -25,6 +25,7 @@
 //! | [`replicated`] | a replicated log, for services on several servers |
 //! | [`shared_log`] | a log that messages carry without copying it |
 //! | [`logs`] | the figure of replicated logs, aligned by index |
+//! | [`digest`] | the digest of a value, for checksums and fingerprints |
 //! | [`disk`] | a disk behind a page cache: fsync, power failures, torn writes, stalls and bit flips |
 //! | [`row_locks`] | the row locks of a database, and who waits for them |
 //! | [`transaction`] | the numbers of distributed transactions |
@@ -43,6 +44,7 @@ pub mod broker;
 pub mod budget;
 pub mod checked;
 pub mod client;
+pub mod digest;
 pub mod disk;
 mod entry;
 pub mod facts;

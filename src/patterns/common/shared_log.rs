@@ -67,12 +67,7 @@ impl<T: Hash> Hash for SharedLog<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn digest_of(value: impl Hash) -> u64 {
-        let mut digest = Digest::EMPTY;
-        value.hash(&mut digest);
-        digest.finish()
-    }
+    use crate::digest::digest_of;
 
     fn log_of(entries: &[Option<u32>]) -> SharedLog<Option<u32>> {
         let mut log = SharedLog::default();

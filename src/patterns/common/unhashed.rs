@@ -13,19 +13,13 @@ impl<T> Hash for Unhashed<T> {
 
 #[cfg(test)]
 mod tests {
-    use std::hash::Hash;
-
     use super::*;
-    use kernel::digest::Digest;
+    use crate::digest::digest_of;
 
     #[test]
     fn nothing_of_it_is_hashed() {
-        let of = |value: (u32, Unhashed<u32>)| {
-            let mut digest = Digest::EMPTY;
-            value.hash(&mut digest);
-            digest.finish()
-        };
-        assert_eq!(of((1, Unhashed(2))), of((1, Unhashed(3))));
-        assert_ne!(of((1, Unhashed(2))), of((2, Unhashed(2))));
+        let of = |hashed: u32, unhashed: u32| digest_of((hashed, Unhashed(unhashed)));
+        assert_eq!(of(1, 2), of(1, 3));
+        assert_ne!(of(1, 2), of(2, 2));
     }
 }

@@ -3,11 +3,11 @@
 //! The ledger has a lane from each replica to each other one. Its lag is what the first has accepted, less what the
 //! second has processed.
 
-use std::hash::{Hash, Hasher};
+use std::hash::Hash;
 
 use super::gossip::{Operation, OperationId};
 use super::versions::VersionVector;
-use kernel::digest::Digest;
+use common::digest::digest_of;
 use kernel::history::Key;
 use kernel::order::by_key;
 use pattern::clients::{Rule, Testimony};
@@ -33,11 +33,7 @@ pub(crate) fn report_applied<P: Pattern>(cx: &mut Cx<P>, applied: &VersionVector
 
 /// The number of different operations among these copies. Their ids do not tell, because a wiped replica reuses them.
 pub(crate) fn distinct<'a, T: Hash + 'a>(copies: impl Iterator<Item = &'a Operation<T>>) -> u32 {
-    let mut digests = collect(copies.map(|operation| {
-        let mut digest = Digest::EMPTY;
-        operation.hash(&mut digest);
-        digest.finish()
-    }));
+    let mut digests = collect(copies.map(digest_of));
     // Sorts them, so that equal ones are adjacent.
     by_key(&mut digests, |digest| *digest);
     digests.dedup();

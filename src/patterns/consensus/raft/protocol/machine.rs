@@ -1,11 +1,9 @@
 //! The replicated state machine: a key-value store, its commands, and the client sessions that make a command
 //! take effect once however often it is retried (section 8; dissertation 6.3).
 
-use std::hash::{Hash, Hasher};
-
 use super::quorum::Config;
+use common::digest::digest_of;
 use common::unhashed::Unhashed;
-use kernel::digest::Digest;
 use kernel::history::{Call, Key};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
@@ -114,9 +112,7 @@ impl Command {
 
     /// Adds this command to the fingerprint of a sequence of commands.
     pub(crate) fn extend_history(&self, history: u64) -> u64 {
-        let mut digest = Digest::EMPTY;
-        (history, self).hash(&mut digest);
-        digest.finish()
+        digest_of((history, self))
     }
 }
 

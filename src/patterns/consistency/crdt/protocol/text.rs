@@ -17,8 +17,8 @@ use std::hash::{Hash, Hasher};
 use super::Crdt;
 use crate::shared::gossip::{Operation, OperationId};
 use crate::shared::versions::VersionVector;
+use common::digest::digest_of;
 use kernel::blocks::Blocks;
-use kernel::digest::Digest;
 use pattern::prelude::*;
 
 /// The Lamport timestamp of a character: a counter above all that its replica had, and that replica. It is unique.
@@ -207,9 +207,7 @@ fn pop(characters: &mut Blocks<Character>) -> Option<Character> {
 
 /// The digest of a character and its left neighbour.
 fn link(left: Option<Stamp>, character: &Character) -> u64 {
-    let mut digest = Digest::EMPTY;
-    (left, character).hash(&mut digest);
-    digest.finish()
+    digest_of((left, character))
 }
 
 #[cfg(test)]

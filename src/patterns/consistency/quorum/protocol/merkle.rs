@@ -3,10 +3,10 @@
 //! Two nodes hash the keys that both replicate. They exchange their trees level by level, descend only where the
 //! hashes differ, and in the end send each other only the ranges of the leaves that differ.
 
-use std::hash::{Hash, Hasher};
+use std::hash::Hash;
 
 use super::*;
-use kernel::digest::Digest;
+use common::digest::digest_of;
 
 /// The number of ranges into which keys are divided.
 pub(crate) const LEAVES: usize = 8;
@@ -135,7 +135,5 @@ pub(crate) fn level(index: usize) -> u32 {
 }
 
 fn hash(value: &impl Hash) -> u32 {
-    let mut digest = Digest::EMPTY;
-    value.hash(&mut digest);
-    digest.finish() as u32
+    digest_of(value) as u32
 }

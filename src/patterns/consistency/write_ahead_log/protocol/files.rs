@@ -1,9 +1,7 @@
 //! The store's log and data file: what they hold, what a power failure leaves of them, and what recovery can read.
 
-use std::hash::{Hash, Hasher};
-
 use super::*;
-use kernel::digest::Digest;
+use common::digest::digest_of;
 
 /// How long the process takes to start.
 const STARTUP: Duration = ms(200);
@@ -66,7 +64,7 @@ pub(super) struct Scan {
 
 impl Record {
     pub(super) fn new(write: Write, request: RequestId) -> Record {
-        Record { write, request, checksum: checksum(write) }
+        Record { write, request, checksum: digest_of(write) }
     }
 
     /// Notes that its request is done.
@@ -74,12 +72,6 @@ impl Record {
         let RequestId { client, serial } = self.request;
         sessions.insert(client, Session { serial, done: Some(self.write) });
     }
-}
-
-fn checksum(write: Write) -> u64 {
-    let mut digest = Digest::EMPTY;
-    write.hash(&mut digest);
-    digest.finish()
 }
 
 impl Files {
@@ -112,7 +104,7 @@ impl Files {
     /// Without checksums, every record looks intact.
     pub(super) fn scan(&self, has_checksums: bool) -> Scan {
         let is_intact =
-            |record: &Record| !has_checksums || checksum(record.write) == record.checksum;
+            |record: &Record| !has_checksums || digest_of(record.write) == record.checksum;
         let intact = self.read().take_while(is_intact).count();
         Scan { intact, is_corrupt: self.read().skip(intact).any(|record| is_intact(&record)) }
     }

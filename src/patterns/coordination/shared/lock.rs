@@ -2,6 +2,7 @@
 //! fencing tokens, a count of lost writes, checks of mutual exclusion, and tests of whether the clients can reach their
 //! lock server.
 
+use common::allowance::is_stopped;
 use common::queue::Queue;
 use common::steps::stopped;
 use common::tenure::{quorum_trouble, silence};
@@ -166,7 +167,7 @@ impl Holders {
 
 /// Whether nothing that one node sends can reach another, because it is down, paused or cut off.
 pub(crate) fn is_silent<P: Pattern>(cluster: &Cluster<P>, from: NodeId, to: NodeId) -> bool {
-    cluster.node(from).is_none() || cluster.is_paused(from) || cluster.is_cut(from, to)
+    is_stopped(cluster, from) || cluster.is_cut(from, to)
 }
 
 /// Whether a lock server is connected with some of the other nodes, and hears nothing from the rest. A client

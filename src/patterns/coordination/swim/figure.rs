@@ -5,6 +5,7 @@
 //! short form.
 
 use super::{Cluster, MemberState, Message, Status, Swim, Verb};
+use common::allowance::is_stopped;
 use common::logs::talk;
 use common::pool_figure::solid;
 use kernel::vec_map::VecMap;
@@ -311,10 +312,6 @@ impl Gossip {
 /// A member that is down doubts nobody.
 fn belief(cluster: &Cluster, by: NodeId, about: NodeId) -> Status {
     cluster.node(by).map_or(Status::Alive, |member| member.opinion(about).status)
-}
-
-fn is_stopped(cluster: &Cluster, id: NodeId) -> bool {
-    cluster.node(id).is_none() || cluster.is_paused(id)
 }
 
 /// The length of the timeline: a suspicion with its probe and its gossip, but at most 14 periods.

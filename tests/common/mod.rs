@@ -88,3 +88,15 @@ pub fn assessment(sim: &dyn Sim, id: &str) -> Assessment {
 pub fn result(lines: &str, id: &str) -> PropertyResult {
     assessment(run(lines).as_ref(), id).result
 }
+
+/// Asserts that a text begins with another.
+#[track_caller]
+pub fn starts(text: &str, start: &str) {
+    assert!(text.starts_with(start), "expected “{start}” at the start of:\n{text}");
+}
+
+/// Asserts that a text contains another.
+#[track_caller]
+pub fn has(text: &str, part: &str) {
+    assert!(text.contains(part), "expected “{part}” in:\n{text}");
+}

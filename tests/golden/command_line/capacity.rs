@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::common::program::{json_rows, out, printed, refusal};
+use crate::common::{has, starts};
 
 /// Takes half a request a second, so that even runs of an hour are cheap.
 pub const SLOW: &str = "\
@@ -55,14 +56,14 @@ fn placeholders_are_measured_and_named() {
     let (status, report, _) =
         printed(&["capacity", "-", "--plot", plot.to_str().unwrap()], &design);
     assert_eq!(status, Some(1));
-    assert!(report.starts_with("Capacity with placeholders: 0.4"), "{report}");
-    assert!(report.contains("Set the real service times and workers of api,"), "{report}");
+    starts(&report, "Capacity with placeholders: 0.4");
+    has(&report, "Set the real service times and workers of api,");
     assert!(plot.is_file());
 
     // Without a promise, only the capacity could make a finding of the overload.
     let unpromised = design.replace("promise 99% of users succeed", "");
     let lines = printed(&["review", "-", "--seeds=1", "--json", "--findings"], &unpromised).1;
-    assert!(lines.contains(r#""placeholders":["api"]"#), "{lines}");
+    has(&lines, r#""placeholders":["api"]"#);
     assert!(!lines.contains(r#""rule":"overloaded""#), "{lines}");
 }
 
@@ -72,25 +73,20 @@ fn markdown_shows_the_plot_and_keeps_names_as_text() {
     let path = folder.path().join("plot.svg");
     let args = ["capacity", "-", "--markdown", "--dark", "--plot", path.to_str().unwrap()];
     let report = out(&args, &SLOW.replace("api", "a_b_"));
-    assert!(
-        report.starts_with("## Capacity: ") && report.contains("the workers of a\\_b\\_"),
-        "{report}"
-    );
-    assert!(
-        report.contains("![Goodput and p99 against load](<") && report.contains("| today |"),
-        "{report}"
-    );
+    starts(&report, "## Capacity: ");
+    has(&report, "the workers of a\\_b\\_");
+    has(&report, "![Goodput and p99 against load](<");
+    has(&report, "| today |");
 
     let plot = std::fs::read_to_string(path).unwrap();
-    assert!(
-        plot.starts_with("<svg ") && plot.contains(">all up: 0.4") && plot.contains("0 down: 0."),
-        "{plot}"
-    );
+    starts(&plot, "<svg ");
+    has(&plot, ">all up: 0.4");
+    has(&plot, "0 down: 0.");
     assert!(plot.contains(view::image::svg::DARK.paper));
 }
 
 #[test]
 fn other_patterns_are_refused() {
     let error = refusal(&["capacity", "-"], "faultline 3\npattern raft");
-    assert!(error.contains("Only a design has a capacity"), "{error}");
+    has(&error, "Only a design has a capacity");
 }

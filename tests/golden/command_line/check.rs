@@ -2,6 +2,7 @@
 
 use super::repository::Folder;
 use crate::common::program::{BROKEN, json_rows, out, printed, refusal};
+use crate::common::{has, starts};
 use serde_json::Value;
 
 /// A network that loses all messages: all nodes run, but no leader is elected.
@@ -23,12 +24,12 @@ fn all_scenarios_are_checked_also_after_one_that_fails() {
     let sound = folder.save("sound.faultline", SOUND);
     let (status, out, err) = printed(&["check", &broken, &sound], "");
     assert_eq!((status, err.as_str()), (Some(1), ""));
-    assert!(out.contains(&format!("\n{broken}: violated at 0.6")), "{out}");
-    assert!(out.contains(&format!("\n{sound}: no violation of ")), "{out}");
+    has(&out, &format!("\n{broken}: violated at 0.6"));
+    has(&out, &format!("\n{sound}: no violation of "));
     let (status, out, err) = printed(&["check", &mistaken, &broken, "no/such", &sound], "");
     assert_eq!(status, Some(2));
     assert_eq!(err.lines().count(), 2, "{err}");
-    assert!(err.starts_with(&format!("{mistaken}:2:9: There is no pattern “rift”")), "{err}");
+    starts(&err, &format!("{mistaken}:2:9: There is no pattern “rift”"));
     assert!(out.contains("violated at") && out.contains(": no violation of "), "{out}");
 }
 
@@ -36,10 +37,7 @@ fn all_scenarios_are_checked_also_after_one_that_fails() {
 fn what_is_stuck_fails_only_where_progress_is_asked_for() {
     let (status, lax, _) = printed(&["check", "-"], STUCK);
     assert_eq!(status, Some(0), "{lax}");
-    assert!(
-        lax.contains("-: outside the fault model, stuck since 0s: A leader is elected: "),
-        "{lax}"
-    );
+    has(&lax, "-: outside the fault model, stuck since 0s: A leader is elected: ");
     let (status, live, _) = printed(&["check", "-", "--live"], STUCK);
     assert_eq!(status, Some(1));
     assert!(lax.starts_with(&live) && !lax.contains("no violation"), "{lax}");
@@ -127,7 +125,7 @@ fn json_and_pictures_tell_a_weak_configuration_from_a_fault() {
         let text = format!("faultline 1\npattern raft nodes=3 {lines}\nuntil 30s\n");
         for command in ["check", "run"] {
             let said = out(&[command, "-", "--json"], &text);
-            assert!(said.contains(r#""result":"outside the fault model""#));
+            has(&said, r#""result":"outside the fault model""#);
             assert_eq!(said.contains(r#""weak_configuration":true"#), is_weak);
         }
 

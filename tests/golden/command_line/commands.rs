@@ -5,6 +5,7 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::process::Command;
 
 use crate::common::program::{BROKEN, PROGRAM, json_rows, out, printed, refusal, start};
+use crate::common::{has, starts};
 
 fn fixed() -> String {
     BROKEN.replace("without durable-vote\n", "")
@@ -38,20 +39,17 @@ fn tables_are_measured_and_each_value_has_its_run() {
     let words = table.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(words.contains(cell["help"].as_str().expect("a text")), "{table}");
     assert!(words.ends_with(cell["conclusion"].as_str().expect("a text")), "{table}");
-    assert!(refusal(&["measure", "sagas", "--runs", "0"], "").contains("at least one run"));
+    has(&refusal(&["measure", "sagas", "--runs", "0"], ""), "at least one run");
     assert!(out(&["run", "-"], scenario).contains("→ Leader"), "{scenario}");
-    assert!(refusal(&["measure", "election"], "").contains("elections"));
+    has(&refusal(&["measure", "election"], ""), "elections");
 }
 
 #[test]
 fn run_prints_all_records_and_the_status_of_properties() {
     let printed = out(&["run", "-"], BROKEN);
-    assert!(printed.contains("   0.400000s  action   crash n1\n"), "{printed}");
-    assert!(printed.contains("\nviolated at 0.6"), "{printed}");
-    assert!(
-        printed.contains("\nholds: A leader is elected (Ongaro and Ousterhout 2014, 5.2"),
-        "{printed}"
-    );
+    has(&printed, "   0.400000s  action   crash n1\n");
+    has(&printed, "\nviolated at 0.6");
+    has(&printed, "\nholds: A leader is elected (Ongaro and Ousterhout 2014, 5.2");
     let shorter = out(&["run", "-", "--until", "0.35s"], BROKEN);
     assert!(printed.starts_with(shorter.split_once("\n\n").expect("two parts").0));
     assert!(!shorter.contains("crash"), "{shorter}");
@@ -84,18 +82,12 @@ fn lines_of_json_say_the_same_with_causes() {
 fn a_check_fails_with_the_reason_when_a_property_is_violated() {
     let (status, printed, _) = printed(&["check", "-"], BROKEN);
     assert_eq!(status, Some(1), "{printed}");
-    assert!(printed.contains("\n-: violated at 0.6"), "{printed}");
-    assert!(
-        printed
-            .contains(": Election Safety: at most one leader per term: n2 was elected leader of"),
-        "{printed}"
-    );
+    has(&printed, "\n-: violated at 0.6");
+    has(&printed, ": Election Safety: at most one leader per term: n2 was elected leader of");
     let printed = out(&["check", "-"], &fixed());
-    assert!(
-        printed.contains(
-            "-: no violation of 1 property up to 0.7s; 1 pending; 6 not exercised; 1 not applicable"
-        ),
-        "{printed}"
+    has(
+        &printed,
+        "-: no violation of 1 property up to 0.7s; 1 pending; 6 not exercised; 1 not applicable",
     );
 }
 
@@ -133,7 +125,7 @@ fn links_are_made_opened_and_run() {
 #[test]
 fn a_story_is_opened_by_its_short_address() {
     let text = out(&["unlink", "#github-2018/regional-failover"], "");
-    assert!(text.contains("\ntitle Regional failover"), "{text}");
+    has(&text, "\ntitle Regional failover");
     let digest = out(&["digest", "-"], &text);
     for address in
         ["github-2018/regional-failover", "https://example.org/#github-2018/regional-failover"]
@@ -156,10 +148,10 @@ fn a_link_can_have_a_second_scenario_with_its_digest() {
     let alone = out(&["link", "-", "--at", "0.7s"], &fixed());
     let link = out(&["link", "-", "--at", "0.7s", "--with", alone.trim_end()], BROKEN);
     let (_, digest) = alone.trim_end().split_once("&d=").expect("what it comes to");
-    assert!(link.contains(&format!("&wd={digest}&c=")), "{link}");
+    has(&link, &format!("&wd={digest}&c="));
     let opened = out(&["unlink", link.trim_end()], "");
     assert!(opened.ends_with(BROKEN), "{opened}");
-    assert!(opened.contains(&format!("with prints; its digest is {digest}\n")), "{opened}");
+    has(&opened, &format!("with prints; its digest is {digest}\n"));
     assert_eq!(out(&["unlink", link.trim_end(), "--with"], ""), fixed());
     assert_ne!(printed(&["unlink", alone.trim_end(), "--with"], "").0, Some(0));
 }
@@ -213,7 +205,7 @@ without majority
 fn branches_are_searched_explored_and_shrunk_by_name_too() {
     let text = branched();
     let shrunk = out(&["shrink", "-", "--branch", "No memory", "--attempts", "1"], &text);
-    assert!(shrunk.starts_with("# election-safety is violated.\n"), "{shrunk}");
+    starts(&shrunk, "# election-safety is violated.\n");
     assert_eq!(refusal(&["shrink", "-"], &text), "-: no property is violated");
     let sought = ["--property", "election-safety", "--seeds", "20", "--no-shrink"];
     let search = |branch: &str| {
@@ -221,7 +213,7 @@ fn branches_are_searched_explored_and_shrunk_by_name_too() {
     };
     assert_eq!((search("trunk").0, search("Hasty").0), (Some(0), Some(1)));
     let explored = out(&["explore", "-", "--branch", "Quiet", "--depth", "2", "--json"], &text);
-    assert!(explored.contains("\"verdict\":\"depth\""), "{explored}");
+    has(&explored, "\"verdict\":\"depth\"");
     for command in ["search", "explore"] {
         let sentence = "raft is a pattern: --branch needs a scenario";
         assert_eq!(refusal(&[command, "raft", "--branch", "1"], ""), sentence);
@@ -234,7 +226,7 @@ fn three_branches_go_through_a_link_unchanged() {
     let link = out(&["link", "-", "--branch", "Third", "--at", "0.5s"], &text);
     let unlinked = out(&["unlink", link.trim_end()], "");
     let (comment, scenario) = unlinked.split_once('\n').expect("two parts");
-    assert!(comment.starts_with("# Opens at 0.5s of branch 3; "), "{comment}");
+    starts(comment, "# Opens at 0.5s of branch 3; ");
     // The output of `unlink`, with its comment, can be read again.
     assert_eq!(out(&["unlink", out(&["link", "-"], scenario).trim_end()], ""), scenario);
     for branch in ["trunk", "No memory", "Quiet", "Third"] {
@@ -251,9 +243,9 @@ fn a_link_opens_with_a_branch_and_the_trunk_where_there_is_no_such() {
     let stamp = format!("&b=1&t=0.7s&e={}&d={broken}", kernel::REVISION);
     assert!(link.ends_with(&stamp), "{link}");
     assert_eq!(out(&["digest", link.trim_end()], ""), broken);
-    assert!(out(&["unlink", link.trim_end()], "").starts_with("# Opens at 0.7s of branch 1; "));
+    starts(&out(&["unlink", link.trim_end()], ""), "# Opens at 0.7s of branch 1; ");
     let bare = out(&["link", "-", "--branch", "2"], &text);
-    assert!(bare.contains("&b=2&t=0s&e="), "{bare}");
+    has(&bare, "&b=2&t=0s&e=");
     let (status, digest, err) =
         printed(&["digest", &link.trim_end().replace("&b=1", "&b=Gone")], "");
     assert_eq!(err, "link: There is no branch “Gone”; there are “No memory”, “Quiet”\n");
@@ -279,11 +271,11 @@ fn a_run_ends_with_what_is_awaited_and_fails_where_it_does_not_come() {
 #[test]
 fn a_check_tells_what_did_not_come_and_judges_properties_only() {
     let printed = out(&["check", "-", "--until", "anything is broken"], &fixed());
-    assert!(printed.contains("\n-: ended before: anything is broken at 0.7s\n"), "{printed}");
+    has(&printed, "\n-: ended before: anything is broken at 0.7s\n");
     let (status, printed, _) =
         self::printed(&["check", "-", "--until", "election-safety is broken"], BROKEN);
     assert_eq!(status, Some(1), "{printed}");
-    assert!(printed.contains("\n-: ended: election-safety is broken at 0.6"), "{printed}");
+    has(&printed, "\n-: ended: election-safety is broken at 0.6");
 }
 
 #[test]
@@ -298,7 +290,7 @@ fn flags_may_stand_anywhere_and_carry_values_in_two_ways() {
     assert_eq!(out(&["run", "--until=0.3s", "--json", "-"], BROKEN), usual);
     assert_eq!(out(&["run", "--json", "--until", "0.3s", "--", "-"], BROKEN), usual);
     let file = refusal(&["run", "--", "--json"], "");
-    assert!(file.starts_with("--json cannot be opened: "), "{file}");
+    starts(&file, "--json cannot be opened: ");
 }
 
 #[test]
@@ -344,9 +336,9 @@ fn mistakes_are_one_sentence_with_their_place() {
     let unknown = refusal(&["frob"], "");
     let known =
         "There is no command “frob”; expected one of open, site, list, show, measure, run, ";
-    assert!(unknown.starts_with(known), "{unknown}");
+    starts(&unknown, known);
     let missing = refusal(&["run", "no/such/file"], "");
-    assert!(missing.starts_with("no/such/file cannot be opened: "), "{missing}");
+    starts(&missing, "no/such/file cannot be opened: ");
     let book = refusal(&["run", "-"], &"#\n".repeat(200_000));
     assert_eq!(book, "- is longer than 256 KiB, the limit for scenarios");
     let batch = refusal(&["digest", "--batch", "-"], &"\n".repeat((64 << 20) + 1));
@@ -358,7 +350,7 @@ fn mistakes_are_one_sentence_with_their_place() {
     // What a name hides or reorders is visible.
     for command in ["run", "check"] {
         let hidden = refusal(&[command, "gpj.\u{202e}txt\u{1b}[2K"], "");
-        assert!(hidden.starts_with("gpj.\u{fffd}txt\u{fffd}[2K cannot be opened: "), "{hidden}");
+        starts(&hidden, "gpj.\u{fffd}txt\u{fffd}[2K cannot be opened: ");
     }
 }
 

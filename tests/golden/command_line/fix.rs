@@ -2,6 +2,7 @@
 
 use super::repository::{self, Repository, command};
 use crate::common::program::{json_rows, out, printed, refusal};
+use crate::common::{has, starts};
 
 /// Two requests read the same balance.
 const RACE: &str = "\
@@ -26,11 +27,8 @@ fn fix(flags: &[&str]) -> String {
 #[test]
 fn the_report_does_not_depend_on_threads() {
     let report = fix(&["--all", "--threads", "1"]);
-    assert!(
-        report.contains("\n   Change: service api on pay: add to accounts atomically"),
-        "{report}"
-    );
-    assert!(report.contains("The promise held in 5 of 5 runs with fresh seeds."), "{report}");
+    has(&report, "\n   Change: service api on pay: add to accounts atomically");
+    has(&report, "The promise held in 5 of 5 runs with fresh seeds.");
     assert_eq!(report, fix(&["--all", "--threads", "3"]));
 }
 
@@ -58,10 +56,7 @@ promise buyers answered within 400ms for 99%\nat 2s isolate region east\nat 4s h
     out(&["link", story], "");
 
     let (_, other, _) = printed(&["fix", "-", "--seeds", "2", "--property", "promise-2"], design);
-    assert!(
-        other.contains("Also broken: “Acknowledged writes stay in orders” (promise-1)"),
-        "{other}"
-    );
+    has(&other, "Also broken: “Acknowledged writes stay in orders” (promise-1)");
 }
 
 #[test]
@@ -70,10 +65,8 @@ fn the_printed_scenario_keeps_its_promises_and_its_comments() {
     let (status, repaired, report) =
         printed(&["fix", "-", "--seeds", "5", "--print", "--repair", "3"], RACE);
     assert!(status == Some(0) && report.contains("\n3. "), "{report}");
-    assert!(
-        repaired.contains("read accounts  # <b>all</b> of it") && repaired.contains("if unchanged"),
-        "{repaired}"
-    );
+    has(&repaired, "read accounts  # <b>all</b> of it");
+    has(&repaired, "if unchanged");
     assert_eq!(printed(&["check", "-", "--strict"], &repaired).0, Some(0));
 }
 
@@ -141,7 +134,7 @@ fn the_commands_of_a_review_change_the_users_file_by_the_repairs_alone() {
     }
     assert_eq!(read("shop.faultline"), keyed.replace("mode=async", "mode=majority"));
     assert_eq!(read("shop.faultline.bak"), SHOP);
-    assert!(run(review).1.starts_with("No findings"));
+    starts(&run(review).1, "No findings");
 }
 
 #[test]
@@ -155,10 +148,7 @@ fn json_and_markdown_have_the_same_repairs() {
 
     let markdown = fix(&["--markdown"]);
     assert_eq!(markdown.matches("```diff\n").count(), repairs);
-    assert!(
-        markdown.contains(&format!("### 1. {}", rows[1]["title"].as_str().unwrap())),
-        "{markdown}"
-    );
+    has(&markdown, &format!("### 1. {}", rows[1]["title"].as_str().unwrap()));
 }
 
 #[test]
@@ -167,10 +157,8 @@ fn without_a_repair_nothing_is_printed_and_the_status_is_1() {
                     external bank latency=300ms\npromise p99 of users < 100ms\nuntil 2s\n";
     let (status, scenario, report) = printed(&["fix", "-", "--print"], hopeless);
     assert_eq!((status, scenario.as_str()), (Some(1), ""));
-    assert!(
-        report.contains("\nCure: Wait less for bank") && report.contains("No edit is offered"),
-        "{report}"
-    );
+    has(&report, "\nCure: Wait less for bank");
+    has(&report, "No edit is offered");
 }
 
 #[test]
@@ -181,20 +169,20 @@ fn advice_and_questions_are_in_every_format() {
     for format in [&[][..], &["--json"], &["--markdown"]] {
         let (_, report, _) =
             printed(&[&["fix", "-", "--seeds", "4", "--budget", "1"], format].concat(), design);
-        assert!(report.contains("Take ads out of the request"), "{report}");
-        assert!(report.contains("Can web respond without ads?"), "{report}");
+        has(&report, "Take ads out of the request");
+        has(&report, "Can web respond without ads?");
     }
 }
 
 #[test]
 fn mistakes_get_one_sentence() {
-    assert!(refusal(&["fix", "-"], "faultline 1\npattern raft\n").contains("Only designs"));
-    assert!(
-        refusal(&["fix", "-", "--finding", "lost-updates/accounts"], RACE)
-            .contains("lost-update-without-fault/accounts")
+    has(&refusal(&["fix", "-"], "faultline 1\npattern raft\n"), "Only designs");
+    has(
+        &refusal(&["fix", "-", "--finding", "lost-updates/accounts"], RACE),
+        "lost-update-without-fault/accounts",
     );
-    assert!(refusal(&["fix", "-", "--repair", "2"], RACE).contains("--print or --output"));
-    assert!(refusal(&["fix", "-", "--property", "promise-2"], RACE).contains("no property"));
+    has(&refusal(&["fix", "-", "--repair", "2"], RACE), "--print or --output");
+    has(&refusal(&["fix", "-", "--property", "promise-2"], RACE), "no property");
 }
 
 #[test]
@@ -202,5 +190,5 @@ fn the_faults_of_a_block_named_request_are_listed() {
     let design = include_str!("../../../src/designs/review/fix/broken/transfer.faultline");
     let design = design.replace("savings", "request");
     let (_, report, _) = printed(&["fix", "-", "--seeds", "6", "--budget", "2"], &design);
-    assert!(report.contains("crash request."), "{report}");
+    has(&report, "crash request.");
 }

@@ -5,6 +5,7 @@ use std::process::Command;
 use catalogue::{ALL, FAMILIES};
 
 use crate::common::program::{BROKEN, PROGRAM, out, printed, refusal};
+use crate::common::{has, starts};
 
 /// The output as in a terminal of 100 columns, which it has to fit.
 fn in_terminal(args: &[&str]) -> String {
@@ -25,11 +26,10 @@ fn below<'a>(text: &'a str, word: &str) -> &'a str {
 #[test]
 fn a_product_is_shown_with_its_sources() {
     let postgres = out(&["show", "PostgreSQL"], "");
-    assert!(
-        postgres.contains("deadlock-timeout=1s") && postgres.contains("Source: deadlock_timeout")
-    );
-    assert!(out(&["show", "products"], "").contains("haproxy"));
-    assert!(refusal(&["show", "ngnix"], "").contains("did you mean “nginx”"));
+    has(&postgres, "deadlock-timeout=1s");
+    has(&postgres, "Source: deadlock_timeout");
+    has(&out(&["show", "products"], ""), "haproxy");
+    has(&refusal(&["show", "ngnix"], ""), "did you mean “nginx”");
 
     // Kafka is a pattern too.
     let kafka: serde_json::Value =
@@ -57,8 +57,8 @@ fn a_terminal_gets_each_family_once_and_a_pipe_an_aligned_line_for_each_pattern(
 #[test]
 fn show_names_stories_and_marks_limitations_and_what_a_safeguard_prevents() {
     let kafka = out(&["show", "kafka"], "");
-    assert!(below(&kafka, "acks-all").starts_with("Without it: The producer uses acks=1"));
-    assert!(below(&kafka, "weak-acks-lose").starts_with("Known limitation: "));
+    starts(below(&kafka, "acks-all"), "Without it: The producer uses acks=1");
+    starts(below(&kafka, "weak-acks-lose"), "Known limitation: ");
     assert!(!below(&kafka, "durable").starts_with("Known limitation"));
 
     let story = below(&kafka, "Stories,").split(' ').next().unwrap();
@@ -76,7 +76,7 @@ fn show_knows_abbreviations_and_names_but_does_not_guess_among_several() {
     ] {
         assert_eq!(out(&["show", word], ""), out(&["show", id], ""), "{word}");
     }
-    assert!(refusal(&["show", "consensus"], "").contains("raft, multi-paxos, paxos"));
+    has(&refusal(&["show", "consensus"], ""), "raft, multi-paxos, paxos");
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn a_verdict_in_a_terminal_has_a_mark_an_id_and_its_reason_on_a_line() {
     assert!(plain.contains(&format!("violated at {}\n", parts.join(": "))), "{text}\n{plain}");
 
     let sound = in_terminal(&["check", "raft/"]);
-    assert!(sound.contains("\n  ✓ election-safety  holds\n"), "{sound}");
+    has(&sound, "\n  ✓ election-safety  holds\n");
     assert!(text.lines().all(|line| line.contains('✓') == line.ends_with("  holds")), "{text}");
 }
 
@@ -99,13 +99,11 @@ fn a_run_in_a_terminal_is_its_numbered_list_and_the_headline_of_check() {
     let link = out(&["link", "-"], BROKEN);
     let told = in_terminal(&["run", link.trim()]);
     let checked = in_terminal(&["check", link.trim()]);
-    assert!(told.contains(checked.lines().nth(1).unwrap()), "{told}");
-    assert!(
-        told.contains(" n1 is down for 100 ms.") && told.contains("✗ election-safety"),
-        "{told}"
-    );
+    has(&told, checked.lines().nth(1).unwrap());
+    has(&told, " n1 is down for 100 ms.");
+    has(&told, "✗ election-safety");
     for text in [&told, &checked] {
-        assert!(text.contains("\n  Link between n0 and n2 cut since 100 ms (cause)\n"), "{text}");
+        has(text, "\n  Link between n0 and n2 cut since 100 ms (cause)\n");
     }
     assert!(!in_terminal(&["run", link.trim(), "--until=0.35s"]).contains("n1 is down"));
 
@@ -120,14 +118,14 @@ fn a_changed_story_is_told_without_its_captions() {
     assert!(story.contains("Lesson: ") && story.lines().count() < 30, "{story}");
     let changed = in_terminal(&["run", "design/retry-storm", "--set=seed=zz"]);
     assert!(changed.starts_with("A variant of ") && !changed.contains("Lesson: "), "{changed}");
-    assert!(changed.contains("Retries from users raise the load"), "{changed}");
+    has(&changed, "Retries from users raise the load");
 }
 
 #[test]
 fn a_run_names_its_removed_safeguards_and_each_node_in_one_way() {
     let story = in_terminal(&["run", "kafka/acks-1"]);
     assert!(story.contains("removes the safeguard acks-all") && !story.contains("b1"), "{story}");
-    assert!(story.contains("  1  0.500 s  The producer and broker 0 are cut off"), "{story}");
+    has(&story, "  1  0.500 s  The producer and broker 0 are cut off");
     let safe = in_terminal(&["run", "kafka/acks-1", "--set=without=none"]);
     assert!(["safeguard", "Use acks=all", "✗"].iter().all(|word| !safe.contains(word)), "{safe}");
 }

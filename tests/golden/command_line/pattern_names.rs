@@ -3,6 +3,7 @@
 use std::fs;
 
 use crate::common::program::{BROKEN, out, printed, refusal};
+use crate::common::{has, starts};
 use crate::shell::Shell;
 
 #[test]
@@ -17,8 +18,8 @@ fn a_name_runs_the_first_story_and_says_so() {
     }
     let search = |name| printed(&["search", name, "--seeds", "1", "--json"], "");
     assert_eq!(search("2pc").1, search("two-phase-commit").1);
-    assert!(out(&["search", "raft", "--seeds=1"], "").contains("in 1 schedule,"));
-    assert!(search("2pc").2.contains("is not a file"));
+    has(&out(&["search", "raft", "--seeds=1"], ""), "in 1 schedule,");
+    has(&search("2pc").2, "is not a file");
 }
 
 #[test]
@@ -35,8 +36,8 @@ fn a_path_or_a_guess_never_runs_a_pattern() {
     ] {
         assert!(refusal(&["check", path], "").contains("cannot be opened"), "{path}");
     }
-    assert!(refusal(&["search", "ratf"], "").contains("did you mean “raft”"));
-    assert!(refusal(&["run", "saga"], "").contains("“saga-orchestration”, “saga-choreography”"));
+    has(&refusal(&["search", "ratf"], ""), "did you mean “raft”");
+    has(&refusal(&["run", "saga"], ""), "“saga-orchestration”, “saga-choreography”");
 }
 
 #[test]
@@ -49,7 +50,7 @@ fn a_file_wins_over_a_pattern_also_if_its_extension_is_left_out() {
 
     for command in ["check bully --json", "search bully --seeds 1 --no-shrink --coverage --json"] {
         let (_, report, _) = shell.run(&format!("faultline {command}"));
-        assert!(report.contains("election-safety"), "{report}");
+        has(&report, "election-safety");
     }
     let (status, _, error) = shell.run("faultline check lease");
     assert!(status == 2 && error.contains("write Lease.faultline, or lease/handover"), "{error}");
@@ -71,16 +72,13 @@ fn show_admits_a_guess_lists_a_choice_and_rejects_what_it_lacks() {
     assert!(note.contains("best match") && note.contains("delivery/dead-letter"), "{note}");
 
     let choice = refusal(&["show", "2PC", "vs", "saga"], "");
-    assert!(
-        choice.contains("two-phase-commit, saga-orchestration; `faultline measure transactions`"),
-        "{choice}"
-    );
-    assert!(refusal(&["show", "Paxos vs Raft"], "").contains("measure consensus"));
-    assert!(refusal(&["show", "raft/nope"], "").starts_with("There is no raft story"));
+    has(&choice, "two-phase-commit, saga-orchestration; `faultline measure transactions`");
+    has(&refusal(&["show", "Paxos vs Raft"], ""), "measure consensus");
+    starts(&refusal(&["show", "raft/nope"], ""), "There is no raft story");
     for heading in ["CQRS/ES", "raft/paxos"] {
         assert!(!printed(&["show", heading], "").2.starts_with("There is no"), "{heading}");
     }
-    assert!(refusal(&["show", "Bloom filters"], "").starts_with("There is no pattern or product"));
+    starts(&refusal(&["show", "Bloom filters"], ""), "There is no pattern or product");
 }
 
 #[test]
@@ -89,11 +87,8 @@ fn show_begins_the_text_and_points_to_the_handbook_of_the_project() {
     let project = shell.folder().join("faultline.toml");
     fs::write(&project, "page = 'https://example.org/lab/'").expect("a file");
     let (_, text, _) = shell.run("faultline show circuit-breaker");
-    assert!(text.contains("While it is closed, calls go through"), "{text}");
-    assert!(
-        text.contains("https://example.org/lab/manual/handbook/circuit-breaker.html\n"),
-        "{text}"
-    );
+    has(&text, "While it is closed, calls go through");
+    has(&text, "https://example.org/lab/manual/handbook/circuit-breaker.html\n");
 
     fs::write(&project, "page =").expect("a file");
     assert_eq!(shell.run("faultline show circuit-breaker").0, 0);

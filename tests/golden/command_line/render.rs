@@ -8,6 +8,7 @@ use pulldown_cmark::{Options, Parser, html};
 use tempfile::TempDir;
 
 use crate::common::program::{BROKEN, fenced, out, printed, refusal};
+use crate::common::{has, starts};
 
 pub const QUIET: &str = "faultline 1\ntitle Quiet\npattern raft nodes=3 clients=0\nuntil 0.5s\n";
 
@@ -96,11 +97,8 @@ fn a_block_gets_two_pictures_its_verdict_and_a_link_to_itself() {
     let document = Document::new(format!("# Votes\n\n{}Text.\n", fenced("", BROKEN)));
     let text = document.render();
     let html = to_html(&text);
-    assert!(html.contains(r#"srcset="doc-pictures/a-forgotten-vote-dark.svg""#), "{html}");
-    assert!(
-        html.contains(r#"alt="Picture of “A forgotten vote”. Two leaders were elected"#),
-        "{html}"
-    );
+    has(&html, r#"srcset="doc-pictures/a-forgotten-vote-dark.svg""#);
+    has(&html, r#"alt="Picture of “A forgotten vote”. Two leaders were elected"#);
     assert!(html.contains("<li>Violated at ") && html.ends_with("-->\n<p>Text.</p>\n"), "{html}");
     let [light, dark] = ["light", "dark"].map(|it| {
         fs::read_to_string(document.picture(&format!("a-forgotten-vote-{it}.svg")))
@@ -108,7 +106,7 @@ fn a_block_gets_two_pictures_its_verdict_and_a_link_to_itself() {
     });
     assert!(light.starts_with(&out(&["export", "-", "--as", "svg", "--telling"], BROKEN)));
     assert_ne!(light.split("</svg>").next(), dark.split("</svg>").next());
-    assert!(link(&text).starts_with("http://127.0.0.1:8357/#"));
+    starts(link(&text), "http://127.0.0.1:8357/#");
     assert_eq!(out(&["digest", link(&text)], ""), out(&["digest", "-"], BROKEN));
     assert!(out(&["render", &document.path], "").ends_with("doc.md: up to date\n"));
     assert_eq!(document.text(), text);
@@ -181,7 +179,7 @@ fn lists_and_quotations_keep_their_structure() {
 #[test]
 fn check_names_each_place_that_is_out_of_date() {
     let document = Document::new([fenced("id=a", QUIET), fenced("id=b", QUIET)].concat());
-    assert!(document.check().1.starts_with("doc.md:1: the output of this fence is missing\n"));
+    starts(&document.check().1, "doc.md:1: the output of this fence is missing\n");
     document.render();
     fs::write(document.picture("a-dark.svg"), "<svg").expect("a picture");
     document.replace("**No", "**One");
@@ -217,9 +215,7 @@ fn links_keep_the_address_of_the_page() {
     out(&["render", &document.path, "--base", "https://example.org/a b/(c)/"], "");
     document.replace("```faultline", &format!("{}```faultline", fenced("", BROKEN)));
     assert_eq!(document.render().matches("(https://example.org/a%20b/%28c%29/#").count(), 2);
-    assert!(
-        refusal(&["render", &document.path, "--base", "localhost:80"], "").contains("https://")
-    );
+    has(&refusal(&["render", &document.path, "--base", "localhost:80"], ""), "https://");
 }
 
 #[test]
@@ -233,7 +229,7 @@ fn other_files_in_the_folder_stay() {
     let names = ["b-dark.svg", "b-light.svg", "c-dark.svg", "kept-light.svg"];
     assert!(files(&document.picture("")).into_keys().eq(names.map(|it| document.picture(it))));
     document.replace("id=b", "id=c");
-    assert!(document.refusal().starts_with("doc.md:1: doc-pictures/c-dark.svg was not written by"));
+    starts(&document.refusal(), "doc.md:1: doc-pictures/c-dark.svg was not written by");
 }
 
 #[test]
@@ -246,9 +242,9 @@ fn an_error_in_any_block_writes_nothing() {
     assert_eq!(files(right.folder.path()).len(), 1);
     let open = Document::new(format!("\n```faultline\n{QUIET}"));
     assert!(open.refusal().starts_with("doc.md:2"), "{}", open.refusal());
-    assert!(Document::named("a.faultline", QUIET).refusal().contains("is not a Markdown file"));
+    has(&Document::named("a.faultline", QUIET).refusal(), "is not a Markdown file");
     fs::write(right.folder.path().join("doc-pictures"), "").expect("a file");
-    assert!(right.refusal().starts_with("doc-pictures cannot be created"));
+    starts(&right.refusal(), "doc-pictures cannot be created");
 }
 
 #[test]
@@ -267,7 +263,7 @@ fn a_damaged_marker_is_left_alone() {
         ),
     ] {
         let found = Document::new(damaged).refusal();
-        assert!(found.starts_with(sentence), "{found}");
+        starts(&found, sentence);
     }
     let example = format!("````markdown\n{text}````\n\n`{end}`\n");
     assert_eq!(Document::new(&example).render(), example);
@@ -281,7 +277,7 @@ fn names_stay_text() {
     let blocks = [&named, &named.replace("<b>", "<B>x"), &QUIET.replace("Quiet", "日本")];
     let document = Document::named("a b#(1).md", blocks.map(|it| fenced("", it)).concat());
     let html = to_html(&document.render());
-    assert!(html.contains("“&lt;b&gt;&quot;A&quot; &amp; [b](c) *d* --&gt; ../e”"), "{html}");
+    has(&html, "“&lt;b&gt;&quot;A&quot; &amp; [b](c) *d* --&gt; ../e”");
     assert!(["<b>", "<i>", "<em>", "href=\"c\""].iter().all(|it| !html.contains(it)), "{html}");
     assert_eq!(html.matches("src=\"a%20b%23%281%29-pictures/").count(), 3);
     assert_eq!(files(&document.folder.path().join("a b#(1)-pictures")).len(), 6);
@@ -304,8 +300,8 @@ fn attributes_choose_the_picture_and_state_the_expectation() {
         picture("early-light.svg")
             .starts_with(&out(&["export", "-", "--as", "svg", "--at", "0.2s"], BROKEN))
     );
-    assert!(picture("busy-dark.svg").contains("<animate"));
-    assert!(out(&["unlink", link(&text)], "").starts_with("# Opens at "));
+    has(&picture("busy-dark.svg"), "<animate");
+    starts(&out(&["unlink", link(&text)], ""), "# Opens at ");
     assert_eq!(text.matches("** This is expected. [").count(), 1, "{text}");
     assert_eq!(text.matches("** This is not what the document expects. [").count(), 1, "{text}");
 }

@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use super::repository::{Repository, command};
 use crate::common::program::{BROKEN, finding, json_rows, printed, refusal};
+use crate::common::{has, starts};
 use crate::shell::Shell;
 
 /// Either provider is enough, but there is only one gateway.
@@ -40,7 +41,7 @@ fn the_report_is_a_list_of_findings() {
    50 requests from users fail, spread over about 5 s; 110 with my_api killed.
    Because my_api has only one node, and nothing stands in for it.
 ";
-    assert!(text.starts_with(start), "{text}");
+    starts(&text, start);
     for line in [
         "Survives the permanent loss of a as a whole.",
         "Rides out 5 s of any fault of a as a whole.",
@@ -48,15 +49,12 @@ fn the_report_is_a_list_of_findings() {
     ] {
         assert!(text.lines().any(|printed| printed == line), "{line}: {text}");
     }
-    assert!(
-        text.contains("\n3 expected outages, without a finding: ")
-            && text.contains(" pairs break a promise."),
-        "{text}"
-    );
+    has(&text, "\n3 expected outages, without a finding: ");
+    has(&text, " pairs break a promise.");
 
     let markdown = review(&["--markdown", "--page", "https://example.org/"]);
-    assert!(markdown.contains("\n### 1. `my_api` is a single point of failure\n"), "{markdown}");
-    assert!(markdown.contains("\n[Open the run](<https://example.org/#1"), "{markdown}");
+    has(&markdown, "\n### 1. `my_api` is a single point of failure\n");
+    has(&markdown, "\n[Open the run](<https://example.org/#1");
 }
 
 /// One promise breaks without a fault, one only among the requests of the window, and one long after the loads stop.
@@ -122,7 +120,7 @@ service worker replicas=2 workers=1\n  on jobs.new: work 150ms\nedge users -> jo
     let title = "Too little capacity with worker0 down";
 
     let (status, text, _) = review(&["--markdown"]);
-    assert!(text.contains("\n- 1 finding about capacity, and none from "), "{text}");
+    has(&text, "\n- 1 finding about capacity, and none from ");
     assert!(
         text.contains("### 1. Too little capacity with `worker0` down\n")
             && !text.contains("faultline fix"),
@@ -140,15 +138,15 @@ service worker replicas=2 workers=1\n  on jobs.new: work 150ms\nedge users -> jo
 #[test]
 fn the_table_names_the_single_point_of_failure_and_the_pairs() {
     let text = review(&["--pairs", "--table"]);
-    assert!(text.contains("\nSingle points of failure: my_api.\n"), "{text}");
-    assert!(text.contains("\n  my_api down for good "), "{text}");
+    has(&text, "\nSingle points of failure: my_api.\n");
+    has(&text, "\n  my_api down for good ");
     assert!(
         text.lines()
             .any(|line| line.starts_with("  a down and b down") && line.ends_with("2/2: 49 in 5s")),
         "{text}"
     );
     let markdown = review(&["--markdown", "--table", "--base", "https://example.org/"]);
-    assert!(markdown.contains("\n| my\\_api | [2/2](<https://example.org/#1"), "{markdown}");
+    has(&markdown, "\n| my\\_api | [2/2](<https://example.org/#1");
     assert_eq!(markdown, review(&["--markdown", "--table", "--page", "https://example.org/"]));
 }
 
@@ -181,11 +179,11 @@ fn the_scenario_of_a_cell_breaks_its_promise() {
 
 #[test]
 fn mistakes_get_a_sentence() {
-    assert!(refusal(&["review", "-"], BROKEN).starts_with("A review needs a design"));
-    assert!(refusal(&["review", "-", "--for", "0s"], DESIGN).starts_with("A fault must last"));
-    assert!(refusal(&["review", "-", "--show", "my_api dwon"], DESIGN).contains("my_api down"));
+    starts(&refusal(&["review", "-"], BROKEN), "A review needs a design");
+    starts(&refusal(&["review", "-", "--for", "0s"], DESIGN), "A fault must last");
+    has(&refusal(&["review", "-", "--show", "my_api dwon"], DESIGN), "my_api down");
     let unknown = ["review", "-", "--show", "my_api down", "--property", "promise-7"];
-    assert!(refusal(&unknown, DESIGN).starts_with("--property: There is no property"));
+    starts(&refusal(&unknown, DESIGN), "--property: There is no property");
 }
 
 #[test]

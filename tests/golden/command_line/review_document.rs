@@ -1,5 +1,6 @@
 //! The review as one document: `--html` without the engine, and `--markdown`. Browser tests play its runs.
 
+use crate::common::has;
 use crate::common::program::{finding, out, printed};
 
 const MARKUP: &str = "</main><img src=x> [a](b) | ``` @all";
@@ -76,7 +77,7 @@ fn both_formats_have_the_repairs_and_decisions_and_keep_text_as_text() {
 fn the_document_opens_again_with_its_decisions() {
     let flags = ["--html", "--no-engine", "--repairs=0"];
     let html = review(&design(), &flags);
-    assert!(html.contains("There was no search for a repair of findings 1 and 2."));
+    has(&html, "There was no search for a repair of findings 1 and 2.");
     assert_eq!(review(&html, &[&flags[..], &["--threads=1"]].concat()), html);
     assert_eq!(out(&["digest", "-"], &html), out(&["digest", "-"], &design()));
 }
@@ -98,7 +99,7 @@ service api\n  on order: work exp(2ms,4); pay.charge\n  on look: work p50=1ms p9
 external pay latency=20ms~\n  on charge: fact charged
 edge api -> pay timeout=100ms retries=1\npromise charged at most once\n";
     let html = review(design, &["--html", "--no-engine", "--repairs=0"]);
-    assert!(html.contains("dependencies: <code>pay</code> (median 20ms, long tail)."));
+    has(&html, "dependencies: <code>pay</code> (median 20ms, long tail).");
     assert_eq!(html.matches("20ms~").count(), html.matches("latency=20ms~").count());
 }
 
@@ -108,16 +109,14 @@ fn a_warning_of_the_design_is_listed_as_not_tried() {
     let args = ["review", "-", "--seeds=1", "--no-capacity", "--markdown", "--repairs=0"];
     let (_, markdown, _) = printed(&args, &design);
     let (_, not_tried) = markdown.split_once("What was not tried").expect(&markdown);
-    assert!(not_tried.contains("never runs, because nothing calls"), "{not_tried}");
+    has(not_tried, "never runs, because nothing calls");
 }
 
 #[test]
 fn a_shard_says_that_it_is_incomplete() {
     let markdown = review(&design(), &["--markdown", "--repairs=0", "--shard=1/2"]);
-    assert!(
-        markdown.contains("- This review is incomplete.")
-            && markdown.contains("faults did not run.")
-    );
+    has(&markdown, "- This review is incomplete.");
+    has(&markdown, "faults did not run.");
 }
 
 /// Without a timeout, the promise only breaks after 30 s, when api has long been back.
@@ -126,7 +125,7 @@ fn a_still_shows_the_fault_although_its_requests_time_out_later() {
     let design = "faultline 3\npattern design\nload users every 200ms\n  do api.get
 service api\n  on get: work 5ms\npromise 99% of users succeed\n";
     let html = review(design, &["--html", "--no-engine", "--repairs=0"]);
-    assert!(html.contains(">down</text>"));
+    has(&html, ">down</text>");
 }
 
 #[test]
@@ -139,8 +138,5 @@ fn the_table_of_questions_and_options_is_in_both_documents() {
     );
     assert_eq!(html.matches(">Open</a>").count(), 3);
     let markdown = review(&input, &["--markdown", "--repairs=0"]);
-    assert!(
-        markdown.contains("| Does not apply · This option lacks what fails here |"),
-        "{markdown}"
-    );
+    has(&markdown, "| Does not apply · This option lacks what fails here |");
 }

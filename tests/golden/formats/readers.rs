@@ -6,7 +6,7 @@ use kernel::time::Time;
 
 use super::played::Played;
 use crate::common::program::out;
-use crate::common::{is_soak, stories, story};
+use crate::common::{has, is_soak, stories, story};
 
 /// The width of a document's column, and the smallest text that is legible in it, in pixels.
 const COLUMN: f64 = 830.0;
@@ -42,12 +42,10 @@ fn numbers(picture: &str, attribute: &str) -> Vec<f64> {
 #[test]
 fn a_still_shows_the_outage_with_the_totals_of_the_whole_run() {
     let shown = words(OUTAGE, &["--telling"]);
-    assert!(
-        shown.contains(" 0% succeed") && shown.contains("because desk has only one node"),
-        "{shown}"
-    );
-    assert!(shown.contains("126 of 386 requests failed"), "{shown}");
-    assert!(out(&["run", "-", "--metrics"], &without_promise()).contains("timeout 126"));
+    has(&shown, " 0% succeed");
+    has(&shown, "because desk has only one node");
+    has(&shown, "126 of 386 requests failed");
+    has(&out(&["run", "-", "--metrics"], &without_promise()), "timeout 126");
 }
 
 fn without_promise() -> String {
@@ -79,13 +77,10 @@ fn the_totals_count_requests_that_are_late_or_hang() {
     let patient = OUTAGE.replace("timeout=500ms", "timeout=60s").replace("crash", "pause");
     let late = patient.replace("restart", "resume").replace("succeed", "answered within 1s");
     let shown = words(&late, &["--telling"]);
-    assert!(
-        shown.contains("About 29% of the requests from guests took longer than 1 s"),
-        "{shown}"
-    );
+    has(&shown, "About 29% of the requests from guests took longer than 1 s");
 
     let hanging = patient.replace("at 9s restart desk\n", "");
-    assert!(words(&hanging, &["--telling"]).contains(" for up to 17 s"));
+    has(&words(&hanging, &["--telling"]), " for up to 17 s");
 }
 
 #[test]
@@ -93,8 +88,8 @@ fn a_still_of_a_pattern_shows_its_violation_and_keeps_later_notes() {
     let scenario = "faultline 1\npattern split-brain\nseed 1\nat 1.2s partition n0 n1 | n2 n3 n4\n\
                     at 3.5s heal\nat 3.8s note - Ask the network team\nuntil 4s\n";
     let shown = words(scenario, &["--telling"]);
-    assert!(shown.contains("had no quorum to accept writes · known limitation"), "{shown}");
-    assert!(shown.contains("Ask the network team"), "{shown}");
+    has(&shown, "had no quorum to accept writes · known limitation");
+    has(&shown, "Ask the network team");
 }
 
 #[test]

@@ -11,6 +11,8 @@ use rmcp::{RoleClient, ServiceExt};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
+use crate::common::{has, starts};
+
 /// A lending library.
 const COMPOSE: &str = "\
 services:
@@ -98,16 +100,6 @@ fn text(result: &CallToolResult, index: usize) -> String {
         .and_then(|it| it.as_text())
         .map(|it| it.text.clone())
         .unwrap_or_default()
-}
-
-#[track_caller]
-fn starts(text: &str, start: &str) {
-    assert!(text.starts_with(start), "expected “{start}” at the start of:\n{text}");
-}
-
-#[track_caller]
-fn has(text: &str, part: &str) {
-    assert!(text.contains(part), "expected “{part}” in:\n{text}");
 }
 
 /// Each call takes only what earlier ones have returned, and is one that they advise.

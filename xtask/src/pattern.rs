@@ -101,7 +101,7 @@ fn write(root: &Path, id: &str, family: &str) -> Result<String> {
     for (folder, file, template) in first.into_iter().chain(others) {
         let written = fs::create_dir_all(folder)
             .and_then(|()| fs::write(folder.join(file), named(template, id, family)));
-        written.map_err(sh::error_at(&folder))?;
+        written.map_err(sh::error_at(folder))?;
     }
     for (file, text) in lists {
         sh::write(&file, text)?;

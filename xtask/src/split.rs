@@ -96,7 +96,7 @@ pub fn split(args: &[&str]) -> Result<()> {
     if !keeps_names {
         for file in chunks.iter().map(|chunk| folder.join(&chunk.file)) {
             let module = reencode(&sh::bytes(&file)?);
-            sh::write(&file, module.map_err(sh::error_at(file))?)?;
+            sh::write(&file, module.map_err(sh::error_at(&file))?)?;
         }
     }
     let script = out.join(format!("{name}.js"));

@@ -36,9 +36,7 @@ pub(super) fn disk(params: &Clocks, disk: &Disk) -> NodeView {
 
 pub(super) fn message(params: &Clocks, message: &Message) -> MessageView {
     let Message::Replicate(Stamped(write)) = message else { return MessageView::default() };
-    let mut view = MessageView::labelled(write);
-    view.field("timestamp", params.stamp(write));
-    view
+    MessageView::new(write, &[("timestamp", &params.stamp(write))])
 }
 
 pub(super) fn register_text(disk: &Disk) -> String {

@@ -192,6 +192,7 @@ impl Pattern for RateLimiter {
         figure: figure::Decisions,
         view: view::node,
         view_disk: view::disk,
+        describe: view::message,
         observe: Audit::observe,
         testify: testimony::give,
     }
@@ -229,10 +230,6 @@ impl Pattern for RateLimiter {
 
     fn state(&self, node: &Node) -> u8 {
         view::state(self, node)
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        message.describe()
     }
 }
 

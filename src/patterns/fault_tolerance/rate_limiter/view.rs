@@ -80,28 +80,23 @@ fn in_words(state: State) -> &'static str {
     if state == State::Admitting { "admitted" } else { "rejected" }
 }
 
-impl Message {
-    /// The message in words.
-    pub fn describe(&self) -> MessageView {
-        match self {
-            Message::Request { number, .. }
-            | Message::Admitted(number)
-            | Message::Rejected(number)
-            | Message::Increment(number)
-            | Message::Get(number) => {
-                let mut view = MessageView::labelled(format_args!("number {number}"));
-                view.field("number", number);
-                if let Message::Request { sent, .. } = self {
-                    view.field("sent", sent);
-                }
-                view
+pub(super) fn message(_: &RateLimiter, message: &Message) -> MessageView {
+    match message {
+        Message::Request { number, .. }
+        | Message::Admitted(number)
+        | Message::Rejected(number)
+        | Message::Increment(number)
+        | Message::Get(number) => {
+            let mut view = MessageView::labelled(format_args!("number {number}"));
+            view.field("number", number);
+            if let Message::Request { sent, .. } = message {
+                view.field("sent", sent);
             }
-            Message::Set { window, count } | Message::Count { window, count, .. } => {
-                let mut view = MessageView::labelled(format_args!("{count} in window {window}"));
-                view.field("window", window);
-                view.field("count", count);
-                view
-            }
+            view
+        }
+        Message::Set { window, count } | Message::Count { window, count, .. } => {
+            let label = format_args!("{count} in window {window}");
+            MessageView::new(label, &[("window", window), ("count", count)])
         }
     }
 }

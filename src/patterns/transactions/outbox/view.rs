@@ -109,9 +109,7 @@ pub(super) fn message(_: &Outbox, message: &Message) -> MessageView {
         Message::Deliver { offset, events } => ("event", format!("{offset}: {}", listed(events))),
         Message::Ack(offset) => ("offset", offset.to_string()),
     };
-    let mut view = MessageView::labelled(&label);
-    view.field(field, label);
-    view
+    MessageView::new(&label, &[(field, &label)])
 }
 
 fn show_client(Client { requests, confirmed }: &Client, disk: &Disk, view: &mut NodeView) {

@@ -178,17 +178,11 @@ pub(super) fn message(params: &TwoPhaseCommit, message: &Message) -> MessageView
     match message {
         Message::Begin { request, rows, value, .. } => {
             let label = format_args!("request {request}, writes {value} to {rows}");
-            let mut view = MessageView::labelled(label);
-            view.field("request", request);
-            view.field("rows", rows);
-            view.field("value", value);
-            view
+            MessageView::new(label, &[("request", request), ("rows", rows), ("value", value)])
         }
         Message::Outcome(request, decision) => {
-            let mut view = MessageView::labelled(format_args!("request {request}"));
-            view.field("request", request);
-            view.field("decision", decision.verb());
-            view
+            let label = format_args!("request {request}");
+            MessageView::new(label, &[("request", request), ("decision", &decision.verb())])
         }
         Message::Prepare(tid, Work { rows, value, members, .. }) => {
             let mut view = MessageView::labelled(format_args!("{tid}, writes {value} to {rows}"));
@@ -202,11 +196,7 @@ pub(super) fn message(params: &TwoPhaseCommit, message: &Message) -> MessageView
         | Message::Decision(tid, _)
         | Message::Ack(tid)
         | Message::DecisionRequest(tid)
-        | Message::Undecided(tid) => {
-            let mut view = MessageView::labelled(tid);
-            view.field("transaction", tid);
-            view
-        }
+        | Message::Undecided(tid) => MessageView::new(tid, &[("transaction", tid)]),
     }
 }
 

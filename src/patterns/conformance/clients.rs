@@ -1,14 +1,13 @@
 //! The observer as a second opinion on the properties: no harm reaches clients while the properties that deny it hold.
 
-use crate::{Conformance, Failures};
+use crate::{Conformance, Failures, run_to_end};
 use kernel::action::Action;
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult};
 
 pub(crate) fn agree_in_stories(suite: &Conformance, failures: &mut Failures) {
     for story in suite.stories() {
-        let mut sim = story.start().expect("it starts");
-        sim.seek(story.until).expect("it ends");
+        let sim = run_to_end(&story);
         let results = sim.assess();
 
         for id in sim.testimony().measures.iter().flat_map(|measure| measure.properties) {
@@ -16,7 +15,7 @@ pub(crate) fn agree_in_stories(suite: &Conformance, failures: &mut Failures) {
             failures.require(exists, || format!("its testimony names {id}, which is no property"));
         }
         if let Some(harm) = overlooked(sim.as_ref(), &results) {
-            failures.require(false, || format!("“{}”: {harm}", story.title));
+            failures.add(format!("“{}”: {harm}", story.title));
         }
     }
 }

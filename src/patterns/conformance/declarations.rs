@@ -130,7 +130,7 @@ pub(crate) fn inputs(suite: &Conformance, failures: &mut Failures) {
             let fine = helps && quoted && !sentence.contains('\n');
             failures.require(fine, || format!("“{nonsense}”: {sentence}"));
         } else {
-            failures.require(false, || format!("it understands “{nonsense}”"));
+            failures.add(format!("it understands “{nonsense}”"));
         }
     }
 }

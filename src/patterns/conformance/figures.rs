@@ -18,7 +18,7 @@ pub(crate) fn can_be_drawn(suite: &Conformance, failures: &mut Failures) {
     for story in suite.stories() {
         let moments = story.notes.iter().map(|it| it.at).collect();
         if let Err(wrong) = check_run(&story, moments, true) {
-            failures.require(false, || format!("“{}”: {wrong}", story.title));
+            failures.add(format!("“{}”: {wrong}", story.title));
         }
     }
 }

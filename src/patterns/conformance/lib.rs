@@ -19,6 +19,7 @@ use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use pattern::bugs::Planted;
+use run::Sim;
 use run::entry::Entry;
 use scenario::Scenario;
 
@@ -218,7 +219,7 @@ impl Conformance {
             if let Err(panic) =
                 catch_unwind(AssertUnwindSafe(|| check.function()(self, &mut failures)))
             {
-                failures.messages.push(run::panic::message(panic.as_ref()));
+                failures.add(run::panic::message(panic.as_ref()));
             }
             let id = self.entry.info.id;
             let first = failures.messages.iter().take(MESSAGES_MAX);
@@ -255,6 +256,12 @@ impl Conformance {
     }
 }
 
+fn run_to_end(scenario: &Scenario) -> Box<dyn Sim> {
+    let mut sim = scenario.start().expect("the scenario starts");
+    sim.seek(scenario.until).expect("nothing runs away");
+    sim
+}
+
 /// The most failures that one check reports.
 const MESSAGES_MAX: usize = 50;
 
@@ -270,9 +277,13 @@ impl Failures {
         &self.messages
     }
 
+    fn add(&mut self, failure: String) {
+        self.messages.push(failure);
+    }
+
     fn require(&mut self, holds: bool, failure: impl FnOnce() -> String) {
         if !holds {
-            self.messages.push(failure());
+            self.add(failure());
         }
     }
 }

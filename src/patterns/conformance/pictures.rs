@@ -1,7 +1,7 @@
 //! What patterns show at their nodes can be drawn: short badges and cells, few rows, no overlaps,
 //! and nothing outside the stage, at every time of every story.
 
-use crate::{Conformance, Failures};
+use crate::{Conformance, Failures, run_to_end};
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::time::Duration;
@@ -18,11 +18,9 @@ pub(crate) fn texts_fit(suite: &Conformance, failures: &mut Failures) {
         let step = Duration((story.until.0 / 40).max(1));
         while sim.now() < story.until {
             sim.seek((sim.now() + step).min(story.until)).expect("the story ends");
-            let wrong = wrong(&sim.frame());
-            let at = sim.now();
-            failures.require(wrong.is_none(), || {
-                format!("“{}” at {at}: {}", story.title, wrong.unwrap_or_default())
-            });
+            if let Some(wrong) = wrong(&sim.frame()) {
+                failures.add(format!("“{}” at {}: {wrong}", story.title, sim.now()));
+            }
         }
     }
 }
@@ -77,8 +75,7 @@ pub(crate) fn last_note_shows_the_verdict(suite: &Conformance, failures: &mut Fa
 /// A verdict without nodes could not be shown on the stage, unless it is over.
 pub(crate) fn verdicts_mark_nodes(suite: &Conformance, failures: &mut Failures) {
     for story in suite.stories() {
-        let mut sim = story.start().expect("the story starts");
-        sim.seek(story.until).expect("the story ends");
+        let sim = run_to_end(&story);
         for verdict in verdicts_of(&sim.assess(), sim.labels()) {
             let marks = !verdict.nodes.is_empty() || verdict.severity == Severity::Over;
             failures.require(marks, || {
@@ -112,11 +109,10 @@ pub(crate) fn nothing_overlaps(suite: &Conformance, failures: &mut Failures) {
                 layouts = STAGES.map(|size| placed(sim.info(), &frame, size)).to_vec();
             }
             for layout in &layouts {
-                let wrong = overlaps(layout, &frame);
-                failures.require(wrong.is_none(), || {
-                    let (wrong, size) = (wrong.unwrap_or_default(), layout.size);
-                    format!("“{}” at {at} on {size:?}: {wrong}", story.title)
-                });
+                if let Some(wrong) = overlaps(layout, &frame) {
+                    let size = layout.size;
+                    failures.add(format!("“{}” at {at} on {size:?}: {wrong}", story.title));
+                }
             }
         }
     }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::{Conformance, Failures};
+use crate::{Conformance, Failures, run_to_end};
 use pattern::bugs::Planted;
 use pattern::declare::Check;
 use pattern::scope::Scope;
@@ -64,8 +64,7 @@ fn are_exercised<P: Planted>(suite: &Conformance, failures: &mut Failures) {
     let mut unseen: BTreeSet<&str> = properties.into_iter().map(|(id, _)| id).collect();
     let of_bugs = P::BUGS.iter().map(|bug| suite.scenario(bug.scenario));
     for scenario in suite.stories().into_iter().chain(of_bugs) {
-        let mut sim = scenario.start().expect("it starts");
-        sim.seek(scenario.until).expect("it ends");
+        let sim = run_to_end(&scenario);
         for it in drain::obligations(&scenario, sim.as_ref()) {
             if it.result == PropertyResult::Holds || it.result.is_broken() {
                 unseen.remove(it.property.id);

@@ -11,13 +11,11 @@ use run::frame::PropertyStatus;
 const LENGTH: Time = Time(2_000_000);
 
 pub(crate) fn ends_can_be_run(suite: &Conformance, failures: &mut Failures) {
-    let entry = suite.entry;
-    for param in (entry.params)() {
+    for param in (suite.entry.params)() {
         for value in ends(&param) {
-            let wrong = run(suite, &param, value);
-            failures.require(wrong.is_none(), || {
-                format!("{}={value}: {}", param.key, wrong.unwrap_or_default())
-            });
+            if let Some(wrong) = run(suite, &param, value) {
+                failures.add(format!("{}={value}: {wrong}", param.key));
+            }
         }
     }
 }

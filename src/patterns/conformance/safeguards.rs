@@ -27,9 +27,8 @@ fn random_search(
 }
 
 pub(crate) fn are_sufficient(suite: &Conformance, failures: &mut Failures) {
-    let entry = suite.entry;
     let tried = suite.seeds(SEEDS);
-    let base = || suite.scenario(entry.info.trial);
+    let base = || suite.scenario(suite.entry.info.trial);
     let halves = [0..tried / 2, tried / 2..tried];
     let found: Vec<Counterexample> = thread::scope(|scope| {
         let searches = halves.map(|seeds| {
@@ -54,14 +53,12 @@ fn start(suite: &Conformance, guard: &SafeguardInfo) -> Scenario {
 }
 
 pub(crate) fn are_necessary(suite: &Conformance, failures: &mut Failures) {
-    let entry = suite.entry;
-    for guard in (entry.safeguards)() {
+    for guard in (suite.entry.safeguards)() {
         let mut random_search = random_search(start(suite, &guard), Some(guard.breaks), 0..SEEDS);
         let found = random_search.find_map(|it| it.found.into_iter().next());
         let Some(finding) = found else {
-            failures.require(false, || {
-                format!("{} holds without {} under {SEEDS} seeds", guard.breaks, guard.id)
-            });
+            failures
+                .add(format!("{} holds without {} under {SEEDS} seeds", guard.breaks, guard.id));
             continue;
         };
         let shrink = Shrink::new(&finding.scenario, guard.breaks).expect("it breaks that");

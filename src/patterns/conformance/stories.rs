@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::{Conformance, Failures};
+use crate::{Conformance, Failures, run_to_end};
 use kernel::ids::Seed;
 use kernel::time::Time;
 use run::frame::{PropertyFrame, PropertyStatus};
@@ -20,8 +20,7 @@ const SEEDS: u64 = 50;
 type Shown = (BTreeSet<&'static str>, BTreeSet<&'static str>);
 
 fn shown(story: &Scenario) -> Shown {
-    let mut sim = story.start().expect("the story starts");
-    sim.seek(story.until).expect("the story ends");
+    let sim = run_to_end(story);
     let is_shown = |it: &PropertyFrame| {
         matches!(it.status, PropertyStatus::Violated(_) | PropertyStatus::Stuck { .. })
     };
@@ -103,8 +102,7 @@ pub(crate) fn are_narrated(suite: &Conformance, failures: &mut Failures) {
 
 pub(crate) fn have_no_idle_actions(suite: &Conformance, failures: &mut Failures) {
     for story in suite.stories() {
-        let mut sim = story.start().expect("the story starts");
-        sim.seek(story.until).expect("the story ends");
+        let sim = run_to_end(&story);
         let idle = idle(sim.as_ref(), story.until);
         failures.require(idle.is_empty(), || {
             let told: Vec<String> = idle.iter().map(|it| it.sentence(sim.as_ref())).collect();
@@ -114,12 +112,11 @@ pub(crate) fn have_no_idle_actions(suite: &Conformance, failures: &mut Failures)
 }
 
 pub(crate) fn violate_only_without_safeguards(suite: &Conformance, failures: &mut Failures) {
-    let entry = suite.entry;
     for mut story in suite.stories() {
         let found = breaks(&story);
         let title = story.title.clone();
         let lacking = story.setup.without.clone();
-        let guards = (entry.safeguards)();
+        let guards = (suite.entry.safeguards)();
         let expected = guards.iter().filter(|it| lacking.contains(&it.id));
         // A story that declares its own promises may be about a broken one.
         if !story.setup.statements.is_empty() {
@@ -155,10 +152,9 @@ pub(crate) fn hold_for_other_seeds(suite: &Conformance, failures: &mut Failures)
 }
 
 pub(crate) fn cover_safeguards_and_limitations(suite: &Conformance, failures: &mut Failures) {
-    let entry = suite.entry;
     let printed = suite.stories();
     let seen: Vec<Shown> = printed.iter().map(shown).collect();
-    for guard in (entry.safeguards)() {
+    for guard in (suite.entry.safeguards)() {
         let shows = |(story, seen): (&Scenario, &Shown)| {
             story.setup.without == [guard.id] && seen.0.contains(guard.breaks)
         };

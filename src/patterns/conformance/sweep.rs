@@ -56,7 +56,7 @@ pub(crate) fn random_settings(suite: &Conformance, failures: &mut Failures) {
         }
     });
     for (kind, (count, report)) in kinds {
-        failures.require(false, || format!("{kind} in {count} settings, first in {report}"));
+        failures.add(format!("{kind} in {count} settings, first in {report}"));
     }
     for (id, [applies, within, holds]) in judged {
         // Assumptions that excuse nearly everything, or a subject that never occurs, would hide any bug.

@@ -1,7 +1,7 @@
 //! The automatic workload: every pattern whose nodes make requests by themselves marks them, can
 //! switch them off, and accepts the same requests as inputs.
 
-use crate::{Conformance, Failures};
+use crate::{Conformance, Failures, run_to_end};
 use kernel::action::{Action, Timed};
 use kernel::ids::{NodeId, RecordId};
 use kernel::record::EventKind;
@@ -9,16 +9,9 @@ use kernel::time::Time;
 use run::Sim;
 use scenario::Scenario;
 
-/// Runs a scenario to its end.
-fn run(scenario: &Scenario) -> Box<dyn Sim> {
-    let mut sim = scenario.start().expect("the scenario starts");
-    sim.seek(scenario.until).expect("nothing runs away");
-    sim
-}
-
 /// The requests that nodes make by themselves: time, node and request.
 pub(crate) fn requests(scenario: &Scenario) -> Vec<(Time, NodeId, String)> {
-    let sim = run(scenario);
+    let sim = run_to_end(scenario);
     let at = |record: RecordId| sim.records()[record.index()].at;
     sim.workload().iter().map(|it| (at(it.record), it.node, it.input.to_string())).collect()
 }
@@ -52,9 +45,8 @@ pub(crate) fn can_be_switched_off(suite: &Conformance, failures: &mut Failures) 
 }
 
 pub(crate) fn is_independent_of_seeking(suite: &Conformance, failures: &mut Failures) {
-    let entry = suite.entry;
-    let trial = suite.scenario(entry.info.trial);
-    let mut sim = run(&trial);
+    let trial = suite.scenario(suite.entry.info.trial);
+    let mut sim = run_to_end(&trial);
     let all = sim.workload().to_vec();
     let middle = Time(trial.until.0 / 2);
     for time in [Time::ZERO, middle, trial.until] {
@@ -66,7 +58,7 @@ pub(crate) fn is_independent_of_seeking(suite: &Conformance, failures: &mut Fail
     sim.seek(trial.until).expect("nothing runs away");
     let mut changed = trial.clone();
     changed.setup.actions = vec![Timed { at: middle, action: pause }];
-    let fresh = run(&changed);
+    let fresh = run_to_end(&changed);
     failures.require(sim.workload() == fresh.workload(), || {
         "they differ after the actions were changed".into()
     });
@@ -83,9 +75,8 @@ fn sent(sim: &dyn Sim, event: RecordId) -> Vec<(NodeId, u8)> {
 }
 
 pub(crate) fn has_inputs(suite: &Conformance, failures: &mut Failures) {
-    let entry = suite.entry;
-    let trial = suite.scenario(entry.info.trial);
-    let sim = run(&trial);
+    let trial = suite.scenario(suite.entry.info.trial);
+    let sim = run_to_end(&trial);
     let own = sim.workload();
     for request in own {
         let words = format!("input {} {}", sim.names().of(request.node), request.input);
@@ -98,7 +89,7 @@ pub(crate) fn has_inputs(suite: &Conformance, failures: &mut Failures) {
     let words = format!("input {} {}", sim.names().of(first.node), first.input);
     let action = asked.read_action(&words).expect("it was understood above");
     asked.setup.actions = vec![Timed { at, action }];
-    let again = run(&asked);
+    let again = run_to_end(&asked);
     let acted = again.records().iter().position(|it| matches!(it.what, EventKind::Acted(_)));
     let acted = RecordId(acted.expect("the action is recorded") as u32);
     let (alone, asked) = (sent(sim.as_ref(), first.record), sent(again.as_ref(), acted));

@@ -45,6 +45,8 @@ impl Store for Count {
 }
 
 type Message = MessageOf<Count>;
+type Disk = DiskOf<Count>;
+type Audit = (u32, Vec<Session>);
 
 kinds! {
     pub enum Kind of Message {
@@ -76,7 +78,7 @@ properties! {
 /// Compares what clients believe with the sessions in the longest committed log.
 fn stops_in_time(
     _: &Counting,
-    (applied, open): &mut (u32, Vec<Session>),
+    (applied, open): &mut Audit,
     cluster: &Cluster<Counting>,
     id: NodeId,
 ) -> Verdict {
@@ -109,25 +111,9 @@ pub enum Node {
     Client(Connection<(), u32>, Vec<u32>),
 }
 
-impl Pattern for Counting {
-    const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<Counting>] = Counting::PARAMS;
-    const SAFEGUARDS: &'static [Safeguard<Counting>] = Counting::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<Counting>] = PROPERTIES;
-    const INPUTS: &'static [InputSpec] = &[];
-
-    type Node = Node;
-    type Disk = DiskOf<Count>;
-    type Msg = Message;
-    type Timer = Timer;
-    type Input = ();
-    type Audit = (u32, Vec<Session>);
-
-    fn topology(&self) -> Vec<u16> {
-        vec![3, 2]
-    }
-
-    fn boot(&self, disk: &mut Self::Disk, cx: &mut Cx<Counting>) -> Node {
+impl Node {
+    fn boot(cx: &mut Context<Counting>) -> Node {
+        let Context { disk, cx, .. } = cx;
         if cx.role() == SERVER {
             return Node::Server(Server::boot(TERMS, disk, cx));
         }
@@ -136,15 +122,9 @@ impl Pattern for Counting {
         Node::Client(Connection::open(1, NodeId(0), after, TERMS, cx), Vec::new())
     }
 
-    fn on_message(
-        &self,
-        node: &mut Node,
-        disk: &mut Self::Disk,
-        from: NodeId,
-        message: Message,
-        cx: &mut Cx<Counting>,
-    ) {
-        match (node, message) {
+    fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Counting>) {
+        let Context { disk, cx, .. } = cx;
+        match (self, message) {
             (Node::Server(server), message) => server.on_message(disk, from, message, cx),
             (Node::Client(connection, told), Message::Answer(session, answer)) => {
                 match connection.on_answer(from, session, answer, cx) {
@@ -165,25 +145,32 @@ impl Pattern for Counting {
         }
     }
 
-    fn on_timer(
-        &self,
-        node: &mut Node,
-        disk: &mut Self::Disk,
-        timer: Timer,
-        cx: &mut Cx<Counting>,
-    ) {
-        match node {
+    fn on_timer(&mut self, timer: Timer, cx: &mut Context<Counting>) {
+        let Context { disk, cx, .. } = cx;
+        match self {
             Node::Server(server) => server.on_timer(disk, cx),
             Node::Client(connection, _) if timer == Timer::Request => connection.on_request_due(cx),
             Node::Client(..) => {}
         }
+    }
+}
+
+impl Pattern for Counting {
+    wiring! {
+        handlers: Node,
+        info: &INFO,
+        properties: PROPERTIES,
+    }
+
+    fn topology(&self) -> Vec<u16> {
+        vec![3, 2]
     }
 
     fn state(&self, _: &Node) -> u8 {
         State::Up as u8
     }
 
-    fn view(&self, node: &Node, _: &Self::Disk) -> NodeView {
+    fn view(&self, node: &Node, _: &Disk) -> NodeView {
         let mut view = NodeView::default();
         match node {
             Node::Server(server) => {

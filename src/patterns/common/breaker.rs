@@ -261,11 +261,6 @@ impl Breaker {
         self.counts
     }
 
-    /// The last results, for policies that look at them.
-    pub fn window(&self) -> &Window {
-        &self.window
-    }
-
     /// When it will have been open for long enough, while it is open.
     pub fn half_open_at(&self) -> Option<Time> {
         // It is open up to and including its expiry.

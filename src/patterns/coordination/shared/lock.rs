@@ -13,7 +13,6 @@ use pattern::Pattern;
 use pattern::clients::{Journal, Rule, Sighting, Testimony};
 use pattern::declare::Cluster;
 use pattern::ledger;
-use pattern::widget::{LedgerEntry, LedgerView};
 
 /// An attempt of a client to get a lock. No two are equal, so that late answers are recognised, and a
 /// client releases no lock but its own.
@@ -71,17 +70,6 @@ impl<W> Fenced<W> {
         if self.latest.len() > Self::SHOWN {
             self.latest.pop();
         }
-    }
-
-    /// The latest writes as a list for display. `balance` is the line below them.
-    pub fn ledger(
-        &self,
-        entry: impl Fn(&(Fence, W)) -> LedgerEntry,
-        balance: String,
-        wrong: bool,
-    ) -> LedgerView {
-        let entries = self.latest.iter().map(entry).collect();
-        LedgerView { name: "writes".into(), entries, length: self.count, balance, wrong }
     }
 }
 

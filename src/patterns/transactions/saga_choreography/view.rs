@@ -140,12 +140,6 @@ impl SagaChoreography {
 }
 
 impl Model {
-    /// The first five services.
-    pub fn services(self) -> &'static [Service; 5] {
-        let [first @ .., _] = self.all_services();
-        first
-    }
-
     /// The services, in the order of their steps. A saga has the first ones.
     fn all_services(self) -> &'static [Service; 6] {
         match self {

@@ -5,10 +5,9 @@
 //! under which the harm is expected.
 
 use super::event::Change;
-use super::{Outbox, Path};
+use super::{Cluster, Outbox, Path};
 use kernel::order::by_key;
 use pattern::clients::{Evidence, Item, Rule, Testimony};
-use pattern::declare::Cluster;
 use pattern::view::collect;
 
 pub(super) fn give(params: &Outbox, evidence: &Evidence<Outbox>, testimony: &mut Testimony) {

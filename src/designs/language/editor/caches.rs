@@ -35,10 +35,7 @@ pub fn put_in_front(
 
     let flow = request.and_then(|request| reading::flow(tree, request));
     if let Some(flow) = flow.filter(|flow| !flow.reaches(&cache.text)) {
-        return Err(format!(
-            "{} has no call to {} that a cache could serve",
-            flow.name, source.text
-        ));
+        return Err(format!("{} has no call to {source} that a cache could serve", flow.name));
     }
     Ok(())
 }

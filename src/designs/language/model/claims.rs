@@ -190,7 +190,7 @@ fn claim(scope: &mut Scope, claim: &Written) -> Option<Claim> {
                 && !scope.damage.may_lack_settings(declared)
             {
                 let problem =
-                    format!("The rows of {} begin at {}, which breaks this", name.text, it.initial);
+                    format!("The rows of {name} begin at {}, which breaks this", it.initial);
                 return scope.error(name.position, Message::with_advice(problem, "set initial="));
             }
             Claim::Bound(block, *comparison, *bound)
@@ -235,42 +235,40 @@ fn sentence(claim: &Written) -> String {
         over.map(|it| format!(" in each window of {it}")).unwrap_or_default()
     };
     match claim {
-        Written::AtMostOnce(fact) => format!("A request is {} at most once", fact.text),
+        Written::AtMostOnce(fact) => format!("A request is {fact} at most once"),
         Written::ExactlyOnce { after, fact, within } => {
-            let which = after.as_ref().map_or("succeeds".into(), |it| format!("is {}", it.text));
+            let which = after.as_ref().map_or("succeeds".into(), |it| format!("is {it}"));
             let within = within.unwrap_or(DEFAULT_EXACTLY_ONCE);
-            format!("A request that {which} is {} exactly once, within {within}", fact.text)
+            format!("A request that {which} is {fact} exactly once, within {within}")
         }
         Written::LeadsTo(a, b, within) => {
-            format!("A request that is {} is {} within {within}", a.text, b.text)
+            format!("A request that is {a} is {b} within {within}")
         }
         Written::Equal(a, b, within) => {
-            format!("For each request, {} and {} are equal within {within}", a.text, b.text)
+            format!("For each request, {a} and {b} are equal within {within}")
         }
-        Written::Never(a, b) if a.text == b.text => format!("No request is {}", a.text),
-        Written::Never(a, b) => format!("No request is both {} and {}", a.text, b.text),
-        Written::InOrder(fact) => format!("The requests of each key are {} in order", fact.text),
+        Written::Never(a, b) if a.text == b.text => format!("No request is {a}"),
+        Written::Never(a, b) => format!("No request is both {a} and {b}"),
+        Written::InOrder(fact) => format!("The requests of each key are {fact} in order"),
         Written::Answered { load, within, share, over } => {
             format!(
-                "Of the requests from {}, {share} are answered within {within}{}",
-                load.text,
+                "Of the requests from {load}, {share} are answered within {within}{}",
                 window(over)
             )
         }
         Written::Succeeds { load, share, over } => {
-            format!("Of the requests from {}, {share} succeed{}", load.text, window(over))
+            format!("Of the requests from {load}, {share} succeed{}", window(over))
         }
         Written::Rto(load, limit) => {
             format!(
-                "Requests from {} succeed again within {limit} of the start of an outage (RTO)",
-                load.text
+                "Requests from {load} succeed again within {limit} of the start of an outage (RTO)"
             )
         }
         Written::OwnWrites(store) => {
-            format!("Each request reads its own writes from {}", store.text)
+            format!("Each request reads its own writes from {store}")
         }
         Written::NoOldLeader(store) => {
-            format!("No old leader overwrites what a newer one has written to {}", store.text)
+            format!("No old leader overwrites what a newer one has written to {store}")
         }
         Written::Bound(..) => format!("Every row of {}", print::claim(claim)),
         Written::Follows { .. } => format!("For each key, {}", print::claim(claim)),

@@ -267,8 +267,7 @@ impl Compiler<'_, '_> {
                 self.edge_to(&["store"], store)?;
                 if !self.unlocks.contains(&step.position) {
                     self.scope.remark(store.position, format!(
-                        "“unlock {0}” has no effect: it needs no condition, and a “lock {0}” before it that is outside a transaction",
-                        store.text
+                        "“unlock {store}” has no effect: it needs no condition, and a “lock {store}” before it that is outside a transaction"
                     ));
                 }
                 return Some(());
@@ -422,7 +421,7 @@ impl Compiler<'_, '_> {
     fn edge_to(&mut self, keywords: &[&str], name: &Name) -> Option<EdgeId> {
         let to = self.scope.block_of(keywords, name)?;
         if to == self.block {
-            return self.scope.error(name.position, format!("{} cannot call itself", name.text));
+            return self.scope.error(name.position, format!("{name} cannot call itself"));
         }
         Some(self.scope.edge(self.block, to))
     }

@@ -114,7 +114,7 @@ pub fn add(scope: &mut Scope) {
 fn load_in_regions(load: &Block) -> Option<Located> {
     let regions = load.settings.optional(keys::REGION)?;
     let [first, second, ..] = &regions[..] else { return None };
-    let problem = format!("All requests from {} come from {}", load.name.text, first.text);
+    let problem = format!("All requests from {} come from {first}", load.name);
     Some(second.position.locate(Message::with_advice(problem, "declare a load for each region")))
 }
 
@@ -149,10 +149,8 @@ fn manual_by_profile(store: &Block) -> Option<Located> {
     let is_manual = settings.choice(keys::PROMOTE) == Promote::Manual;
 
     (is_manual && settings.chosen(keys::PROMOTE).is_none()).then(|| {
-        let problem = format!(
-            "{} does not fail over, because its product has promote=manual",
-            store.name.text
-        );
+        let problem =
+            format!("{} does not fail over, because its product has promote=manual", store.name);
         failover.position.locate(Message::with_advice(problem, "write promote=any"))
     })
 }

@@ -81,7 +81,7 @@ impl Scope<'_> {
             .map(article)
             .collect::<Vec<_>>()
             .join(" or ");
-        self.error(name.position, format!("{} is {}, not {wanted}", name.text, article(&keyword)))
+        self.error(name.position, format!("{name} is {}, not {wanted}", article(&keyword)))
     }
 
     /// The operation of a block. Brokers and external dependencies have any that is asked for, and balancers
@@ -92,7 +92,7 @@ impl Scope<'_> {
             return Some(known);
         }
         if !matches!(called.keyword, "broker" | "external" | "balancer") {
-            if self.tree.unread.contains(&format!("{}.{}", called.name, name.text)) {
+            if self.tree.unread.contains(&format!("{}.{name}", called.name)) {
                 return None;
             }
             let known = called.operations.iter().filter(|it| !it.name.contains('.'));

@@ -20,15 +20,11 @@ pub fn print(tree: &Tree) -> Vec<String> {
     let mut printer = Printer::new(tree);
     printer.lines.extend(tree.preamble.iter().map(|it| comment(it)));
     for it in &tree.regions {
-        printer.line(0, format!("region {}{}", it.name.text, settings(&it.settings)), &it.comments);
+        printer.line(0, format!("region {}{}", it.name, settings(&it.settings)), &it.comments);
     }
     for it in &tree.distances {
         let [a, b] = &it.regions;
-        printer.line(
-            0,
-            format!("distance {} {} {}", a.text, b.text, Span(it.latency)),
-            &it.comments,
-        );
+        printer.line(0, format!("distance {a} {b} {}", Span(it.latency)), &it.comments);
     }
     for it in &tree.blocks {
         let arrivals = part(
@@ -38,15 +34,14 @@ pub fn print(tree: &Tree) -> Vec<String> {
             }),
             "",
         );
-        let code =
-            format!("{} {}{arrivals}{}", it.kind.keyword(), it.name.text, settings(&it.settings));
+        let code = format!("{} {}{arrivals}{}", it.kind.keyword(), it.name, settings(&it.settings));
         printer.line(0, code, &it.comments);
         it.operations.iter().for_each(|it| printer.operation(it));
     }
     for it in
         tree.edges.iter().filter(|it| !it.settings.given.is_empty() || !it.comments.is_empty())
     {
-        let code = format!("edge {} -> {}{}", it.from.text, it.to.text, settings(&it.settings));
+        let code = format!("edge {} -> {}{}", it.from, it.to, settings(&it.settings));
         printer.line(0, code, &it.comments);
     }
     for it in &tree.promises {
@@ -134,7 +129,7 @@ impl Printer<'_> {
         &mut self,
         Operation { broker, name, settings: own, steps, comments }: &Operation,
     ) {
-        let broker = broker.as_ref().map_or(String::new(), |it| format!("{}.", it.text));
+        let broker = broker.as_ref().map_or(String::new(), |it| format!("{it}."));
         let head = match name.text.as_str() {
             "" => "do:".into(),
             name => format!("on {broker}{name}{}:", settings(own)),
@@ -194,13 +189,13 @@ impl Printer<'_> {
             Act::Wait(delay) => format!("wait {delay}"),
             Act::Call { into, requests, via, undo } => format!(
                 "{}{}{}{}",
-                into.as_ref().map_or(String::new(), |it| format!("{} = ", it.text)),
+                into.as_ref().map_or(String::new(), |it| format!("{it} = ")),
                 join(requests.iter().map(|it| self.request(it)), " & "),
                 part(via.as_ref().map(|it| &it.text), "via"),
                 part(undo.as_ref().map(|it| self.request(it)), "undo"),
             ),
             Act::Send(request) => format!("send {}", self.request(request)),
-            Act::Assign(name, value) => format!("{} = {}", name.text, expression(value)),
+            Act::Assign(name, value) => format!("{name} = {}", expression(value)),
             Act::Fact(it) => format!("fact {}", fact(it)),
             Act::If(it, ..) => condition(it),
             Act::Alternative(share, _) => share.to_string(),
@@ -213,10 +208,10 @@ impl Printer<'_> {
             Act::Sweep(Sweep { store, begun, finished, age }, _) => {
                 let finished = join(finished.iter().map(|fact| &fact.text), " or ");
                 let age = Span(*age);
-                format!("sweep {} for {} without {finished} after {age}", store.text, begun.text)
+                format!("sweep {store} for {begun} without {finished} after {age}")
             }
             Act::Return(value) => format!("return{}", part(value.as_ref().map(expression), "")),
-            Act::Unlock(store) => format!("unlock {}", store.text),
+            Act::Unlock(store) => format!("unlock {store}"),
             Act::Fail => "fail".into(),
             Act::Reject => "reject".into(),
             Act::Crash => "crash".into(),
@@ -234,11 +229,11 @@ impl Printer<'_> {
             Request::Operation(it) => call(it),
             Request::Broadcast(it) => format!("broadcast {}", call(it)),
             Request::Read(it, source) => format!("read {}{}", row(it), from(source)),
-            Request::Scan(store, source) => format!("scan {}{}", store.text, from(source)),
+            Request::Scan(store, source) => format!("scan {store}{}", from(source)),
             Request::Lock { row: it, shared } => {
                 format!("lock {}{}", row(it), part(shared.then_some("shared"), ""))
             }
-            Request::LockTable(store) => format!("lock table {}", store.text),
+            Request::LockTable(store) => format!("lock table {store}"),
             Request::Write(it) => write(it),
             Request::Invalidate(it) => format!("invalidate {}", row(it)),
         }
@@ -272,20 +267,15 @@ fn write(it: &Write) -> String {
 }
 
 fn call(it: &Call) -> String {
-    format!(
-        "{}.{}{}",
-        it.block.text,
-        it.operation.text,
-        part(it.with.as_ref().map(expression), "with")
-    )
+    format!("{}.{}{}", it.block, it.operation, part(it.with.as_ref().map(expression), "with"))
 }
 
 pub(crate) fn row(Row { block, key }: &Row) -> String {
-    key.as_ref().map_or(block.text.clone(), |key| format!("{}[{}]", block.text, expression(key)))
+    key.as_ref().map_or(block.text.clone(), |key| format!("{block}[{}]", expression(key)))
 }
 
 fn fact(it: &Fact) -> String {
-    format!("{}{}", it.name.text, part(it.amount.as_ref().map(expression), ""))
+    format!("{}{}", it.name, part(it.amount.as_ref().map(expression), ""))
 }
 
 /// The number comes last, unless that spares a sign at the start: `balance - 10`, `10 - used`.
@@ -344,52 +334,47 @@ pub fn claim(claim: &Claim) -> String {
     let time = |time: &Option<_>, word| part(time.map(Span), word);
     match claim {
         Claim::Recovers(within) => format!("recovers within {}", Span(*within)),
-        Claim::AtMostOnce(fact) => format!("{} at most once", fact.text),
+        Claim::AtMostOnce(fact) => format!("{fact} at most once"),
         Claim::ExactlyOnce { after, fact, within } => {
-            let after = after.as_ref().map_or(String::new(), |it| format!("{} => ", it.text));
-            format!("{after}{} exactly once{}", fact.text, time(within, "within"))
+            let after = after.as_ref().map_or(String::new(), |it| format!("{it} => "));
+            format!("{after}{fact} exactly once{}", time(within, "within"))
         }
         Claim::LeadsTo(a, b, within) => {
-            format!("{} => {} within {}", a.text, b.text, Span(*within))
+            format!("{a} => {b} within {}", Span(*within))
         }
-        Claim::Equal(a, b, within) => format!("{} = {} within {}", a.text, b.text, Span(*within)),
-        Claim::Never(a, b) if a.text == b.text => format!("never {}", a.text),
-        Claim::Never(a, b) => format!("never {} and {}", a.text, b.text),
-        Claim::InOrder(fact) => format!("{} in order for each key", fact.text),
+        Claim::Equal(a, b, within) => format!("{a} = {b} within {}", Span(*within)),
+        Claim::Never(a, b) if a.text == b.text => format!("never {a}"),
+        Claim::Never(a, b) => format!("never {a} and {b}"),
+        Claim::InOrder(fact) => format!("{fact} in order for each key"),
         Claim::Answered { load, within, share, over } => {
-            format!(
-                "{} answered within {} for {share}{}",
-                load.text,
-                Span(*within),
-                time(over, "over")
-            )
+            format!("{load} answered within {} for {share}{}", Span(*within), time(over, "over"))
         }
         Claim::Succeeds { load, share, over } => {
-            format!("{share} of {} succeed{}", load.text, time(over, "over"))
+            format!("{share} of {load} succeed{}", time(over, "over"))
         }
         Claim::Percentile { load, share, below, over } => {
             let share = share.to_string().replace('%', "");
-            format!("p{share} of {} < {}{}", load.text, Span(*below), time(over, "over"))
+            format!("p{share} of {load} < {}{}", Span(*below), time(over, "over"))
         }
-        Claim::Rto(load, limit) => format!("RTO of {} < {}", load.text, Span(*limit)),
-        Claim::OwnWrites(store) => format!("own writes are read from {}", store.text),
-        Claim::NoOldLeader(store) => format!("no old leader overwrites {}", store.text),
-        Claim::NoLostUpdate(store) => format!("no lost update in {}", store.text),
-        Claim::WritesStay(store) => format!("acknowledged writes stay in {}", store.text),
-        Claim::Bound(store, it, number) => format!("{} {} {number}", store.text, comparison(*it)),
+        Claim::Rto(load, limit) => format!("RTO of {load} < {}", Span(*limit)),
+        Claim::OwnWrites(store) => format!("own writes are read from {store}"),
+        Claim::NoOldLeader(store) => format!("no old leader overwrites {store}"),
+        Claim::NoLostUpdate(store) => format!("no lost update in {store}"),
+        Claim::WritesStay(store) => format!("acknowledged writes stay in {store}"),
+        Claim::Bound(store, it, number) => format!("{store} {} {number}", comparison(*it)),
         Claim::ConstantSum(stores, within) => {
             let stores = join(stores.iter().map(|it| &it.text), " and ");
             format!("sum of {stores} is constant{}", time(within, "within"))
         }
         Claim::Staleness(store, age) => {
-            format!("reads from {} are at most {} stale", store.text, Span(*age))
+            format!("reads from {store} are at most {} stale", Span(*age))
         }
         Claim::Follows { view, source, event, within } => {
-            let event = event.as_ref().map_or(String::new(), |it| format!(".{}", it.text));
-            format!("{} follows {}{event} within {}", view.text, source.text, Span(*within))
+            let event = event.as_ref().map_or(String::new(), |it| format!(".{it}"));
+            format!("{view} follows {source}{event} within {}", Span(*within))
         }
-        Claim::LagBelow(broker, count) => format!("lag of {} < {count}", broker.text),
-        Claim::AgeBelow(broker, age) => format!("lag of {} < {}", broker.text, Span(*age)),
-        Claim::QueueBelow(block, count) => format!("queue of {} < {count}", block.text),
+        Claim::LagBelow(broker, count) => format!("lag of {broker} < {count}"),
+        Claim::AgeBelow(broker, age) => format!("lag of {broker} < {}", Span(*age)),
+        Claim::QueueBelow(block, count) => format!("queue of {block} < {count}"),
     }
 }

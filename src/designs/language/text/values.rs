@@ -301,7 +301,7 @@ pub fn print(syntax: Syntax, value: &Value) -> String {
         Value::Backoff(it) => format!("{}({})", it.strategy.word(), Spans(it.base, it.cap)),
         Value::Breaker(it) => format!("{}/{}/{}", it.failures, it.calls, Span(it.reset)),
         Value::Times(it) => join([it.median].into_iter().chain(it.high).map(Span), "/"),
-        Value::Event((broker, event)) => format!("{}.{}", broker.text, event.text),
+        Value::Event((broker, event)) => format!("{broker}.{event}"),
         Value::Name(name) => name.text.clone(),
         Value::Names(names) => join(names.iter().map(|it| &it.text), ","),
         Value::Products(products) => join(products.iter().map(|product| product.name), ","),

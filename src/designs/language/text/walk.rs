@@ -1,5 +1,7 @@
 //! Builds small parts of a tree, and visits its steps, requests and names.
 
+use std::fmt;
+
 use super::settings::{Settings, Value};
 use super::tree::{
     Act, Block, Claim, Comments, Edge, Expression, Name, Operation, Position, Request, Row, Step,
@@ -12,6 +14,12 @@ impl Name {
     /// A name that has no place in a text.
     pub fn new(text: &str) -> Name {
         Name { text: text.into(), position: Position::default() }
+    }
+}
+
+impl fmt::Display for Name {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text)
     }
 }
 

@@ -26,12 +26,12 @@ pub fn action(tree: &Tree, shape: Shape) -> String {
         (Act::Skip, _) => "do nothing".into(),
         (Act::Alternative(share, _), _) => format!("for {share} of the requests"),
         (Act::Assign(name, value), _) => {
-            format!("set {} to {}", name.text, print::expression(value))
+            format!("set {name} to {}", print::expression(value))
         }
         (act, _) => print::step(tree, &Step::new(act.clone())),
     };
     if let Act::Call { into, undo, .. } = &shape.core.act {
-        words.extend(into.iter().map(|variable| format!(" as {}", variable.text)));
+        words.extend(into.iter().map(|variable| format!(" as {variable}")));
         words.extend(undo.iter().map(|undo| format!("; to compensate, {}", phrase(tree, undo))));
     }
     words
@@ -59,10 +59,10 @@ pub fn phrase(tree: &Tree, request: &Request) -> String {
 pub fn label(tree: &Tree, request: &Request) -> String {
     match request {
         Request::Operation(call) if kind(tree, &call.block.text) == Some(Kind::Broker) => {
-            format!("publish {}", call.operation.text)
+            format!("publish {}", call.operation)
         }
         Request::Operation(call) => call.operation.text.clone(),
-        Request::Broadcast(call) => format!("broadcast {}", call.operation.text),
+        Request::Broadcast(call) => format!("broadcast {}", call.operation),
         Request::Read(..) => "read".into(),
         Request::Scan(..) => "scan".into(),
         Request::Lock { .. } => "lock".into(),

@@ -38,9 +38,8 @@ impl Compiler<'_, '_> {
         let mut resolve = |fact: &Name| {
             let count = |facts: &[&str]| facts.iter().filter(|known| **known == fact.text).count();
             if count(&all) == 0 {
-                let problem = format!("No write to {} commits “{}”", name.text, fact.text);
-                let advice =
-                    format!("a sweep sees only facts like write {} fact {}", name.text, fact.text);
+                let problem = format!("No write to {name} commits “{fact}”");
+                let advice = format!("a sweep sees only facts like write {name} fact {fact}");
                 self.scope.remark(fact.position, Message::with_advice(problem, advice));
                 return None;
             }

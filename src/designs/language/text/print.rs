@@ -6,8 +6,8 @@ use pattern::view::join;
 
 use super::settings::{Setting, Settings, Value};
 use super::tree::{
-    Act, Arrivals, Block, Call, Claim, Comments, Comparison, Condition, Expression, Fact, Kind,
-    Operation, Request, Row, Source, Step, Sweep, Tree, Verb, Write,
+    Act, Arrivals, Block, Call, Claim, Comments, Condition, Expression, Fact, Kind, Operation,
+    Request, Row, Source, Step, Sweep, Tree, Write,
 };
 use super::values;
 use crate::quantity::{Delay, Span};
@@ -245,17 +245,8 @@ fn is_plain(step: &Step) -> bool {
     step.comments.is_empty() && step.act.bodies().is_empty()
 }
 
-pub(crate) fn verb(verb: Verb) -> &'static str {
-    match verb {
-        Verb::Write => "write",
-        Verb::Add => "add",
-        Verb::Insert => "insert",
-        Verb::Delete => "delete",
-    }
-}
-
 fn write(it: &Write) -> String {
-    let verb = verb(it.verb);
+    let verb = it.verb.word();
     let parts = [
         part(it.value.as_ref().map(expression), ""),
         part(it.if_unchanged.then_some("unchanged"), "if"),
@@ -308,24 +299,12 @@ fn test(it: &Condition) -> String {
     match it {
         Condition::Chance(share) | Condition::Share(share) => share.to_string(),
         Condition::Compare(a, it, b) => {
-            format!("{} {} {}", expression(a), comparison(*it), expression(b))
+            format!("{} {} {}", expression(a), it.word(), expression(b))
         }
         Condition::AnyOf(alternatives) => {
             let all = |terms: &Vec<_>| terms.iter().map(test).collect::<Vec<_>>().join(" and ");
             alternatives.iter().map(all).collect::<Vec<_>>().join(" or ")
         }
-    }
-}
-
-/// The symbol of a comparison.
-pub fn comparison(it: Comparison) -> &'static str {
-    match it {
-        Comparison::Less => "<",
-        Comparison::AtMost => "<=",
-        Comparison::Equal => "=",
-        Comparison::Unequal => "!=",
-        Comparison::AtLeast => ">=",
-        Comparison::Greater => ">",
     }
 }
 
@@ -361,7 +340,7 @@ pub fn claim(claim: &Claim) -> String {
         Claim::NoOldLeader(store) => format!("no old leader overwrites {store}"),
         Claim::NoLostUpdate(store) => format!("no lost update in {store}"),
         Claim::WritesStay(store) => format!("acknowledged writes stay in {store}"),
-        Claim::Bound(store, it, number) => format!("{store} {} {number}", comparison(*it)),
+        Claim::Bound(store, it, number) => format!("{store} {} {number}", it.word()),
         Claim::ConstantSum(stores, within) => {
             let stores = join(stores.iter().map(|it| &it.text), " and ");
             format!("sum of {stores} is constant{}", time(within, "within"))

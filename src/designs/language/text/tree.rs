@@ -274,13 +274,14 @@ pub struct Write {
     pub publish: Option<Call>,
 }
 
-/// The first word of a change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Verb {
-    Write,
-    Add,
-    Insert,
-    Delete,
+pattern::macros::choices! {
+    /// The first word of a change.
+    pub enum Verb {
+        Write = "write";
+        Add = "add";
+        Insert = "insert";
+        Delete = "delete";
+    }
 }
 
 /// `fact held -1`. Without an amount it is 1.
@@ -312,15 +313,16 @@ pub enum Condition {
     AnyOf(Vec<Vec<Condition>>),
 }
 
-/// `<`, `<=`, `=`, `!=`, `>=` or `>`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Comparison {
-    Less,
-    AtMost,
-    Equal,
-    Unequal,
-    AtLeast,
-    Greater,
+pattern::macros::choices! {
+    /// How two numbers are compared.
+    pub enum Comparison {
+        Less = "<";
+        AtMost = "<=";
+        Equal = "=";
+        Unequal = "!=";
+        AtLeast = ">=";
+        Greater = ">";
+    }
 }
 
 /// `edge api -> pay timeout=1s`

@@ -68,6 +68,6 @@ pub fn label(tree: &Tree, request: &Request) -> String {
         Request::Lock { .. } => "lock".into(),
         Request::LockTable(_) => "lock table".into(),
         Request::Invalidate(_) => "invalidate".into(),
-        Request::Write(write) => print::verb(write.verb).into(),
+        Request::Write(write) => write.verb.word().into(),
     }
 }

@@ -25,8 +25,7 @@ pub fn order(steps: &mut Vec<Step>) -> Option<String> {
 }
 
 fn count_locks(steps: &[Step]) -> usize {
-    let all = steps.iter().flat_map(requests);
-    all.filter(|request| matches!(request, Request::Lock { .. } | Request::LockTable(_))).count()
+    steps.iter().flat_map(requests).filter(|request| request.is_lock()).count()
 }
 
 /// Writes `transaction:` above the steps of a bare `lock`, if their locks need an order and they mean the same there.

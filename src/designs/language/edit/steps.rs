@@ -4,6 +4,7 @@ use super::{Callee, Rewrite, locks};
 use crate::editor::sweeper;
 use crate::model::steps_under_lock;
 use crate::quantity::Span;
+use crate::text::print;
 use crate::text::tree::{
     Act, Call, Condition, Expression, Name, Request, Row, Source, Step, Verb, Write,
 };
@@ -196,17 +197,15 @@ pub fn uses(steps: &[Step], variable: &str) -> usize {
             _ => {}
         }
         for request in step.act.requests() {
+            all.extend(request.row().and_then(|row| row.key.as_ref()));
             match request {
                 Request::Operation(call) | Request::Broadcast(call) => all.extend(&call.with),
-                Request::Read(row, _) | Request::Lock { row, .. } | Request::Invalidate(row) => {
-                    all.extend(&row.key)
-                }
-                Request::Write(Write { row, value, fact, publish, .. }) => {
-                    all.extend(row.key.iter().chain(value));
+                Request::Write(Write { value, fact, publish, .. }) => {
+                    all.extend(value);
                     all.extend(fact.iter().flat_map(|it| &it.amount));
                     all.extend(publish.iter().flat_map(|it| &it.with));
                 }
-                Request::Scan(..) | Request::LockTable(_) => {}
+                _ => {}
             }
         }
     }
@@ -215,11 +214,7 @@ pub fn uses(steps: &[Step], variable: &str) -> usize {
 
 /// Whether two rows have the same key.
 pub(super) fn is_same(a: &Row, b: &Row) -> bool {
-    let terms = |row: &Row| {
-        let Expression { variables, constant } = row.key.as_ref()?;
-        Some((variables.iter().map(|it| (it.0, it.1.text.clone())).collect::<Vec<_>>(), *constant))
-    };
-    a.block.text == b.block.text && terms(a) == terms(b)
+    print::row(a) == print::row(b)
 }
 
 /// The only step of an `if` without `else`, which means the same as a step with a guard. Any other step is returned as it is.
@@ -375,8 +370,7 @@ fn before_locks(
         (is_free && !list[..index].iter().any(decides)).then_some(index)
     };
     in_some_list(steps, false, &mut |list, is_inside| {
-        let locks =
-            |it: &Step| matches!(sole(it), Some(Request::Lock { .. } | Request::LockTable(_)));
+        let locks = |it: &Step| sole(it).is_some_and(Request::is_lock);
         let first = list.iter().position(|it| locks(it) || matches!(it.act, Act::Transaction(..)));
         let first = first.filter(|_| !is_inside)?;
         let step = match &mut list[first].act {

@@ -314,14 +314,7 @@ impl Compiler<'_, '_> {
 
     fn request(&mut self, request: &tree::Request) -> Option<Request> {
         use tree::Request as Asked;
-        let (block, row) = match request {
-            Asked::Operation(call) | Asked::Broadcast(call) => (&call.block, None),
-            Asked::Scan(store, _) | Asked::LockTable(store) => (store, None),
-            Asked::Read(row, _) | Asked::Lock { row, .. } | Asked::Invalidate(row) => {
-                (&row.block, Some(row))
-            }
-            Asked::Write(write) => (&write.row.block, Some(&write.row)),
-        };
+        let block = request.block();
         let keywords: &[&str] = match request {
             Asked::Operation(_) => &["service", "broker", "external", "balancer"],
             Asked::Broadcast(_) => &["service", "external"],
@@ -329,7 +322,7 @@ impl Compiler<'_, '_> {
             Asked::Scan(..) | Asked::LockTable(_) | Asked::Lock { .. } => &["store"],
             Asked::Invalidate(_) => &["cache"],
         };
-        let key = row.map_or(Expression::of(Operand::Key), |row| self.key(row));
+        let key = request.row().map_or(Expression::of(Operand::Key), |row| self.key(row));
         let edge = self.edge_to(keywords, block)?;
         let to = self.scope.edges[usize::from(edge)].to;
         let (reads, is_broker) = match &self.scope.at(to).kind {
@@ -475,11 +468,7 @@ fn awaited(step: &Step) -> &[tree::Request] {
 
 /// The store in which a step takes a lock.
 fn locked_store(step: &Step) -> Option<&Name> {
-    awaited(step).iter().find_map(|request| match request {
-        tree::Request::Lock { row, .. } => Some(&row.block),
-        tree::Request::LockTable(store) => Some(store),
-        _ => None,
-    })
+    awaited(step).iter().find(|request| request.is_lock()).map(tree::Request::block)
 }
 
 /// How many of these steps, from the first, form the transaction of a bare `lock`; 0 if the first takes no lock.

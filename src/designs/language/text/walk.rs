@@ -70,6 +70,22 @@ impl Request {
         }
     }
 
+    /// The row that it is about, if it is about one.
+    pub fn row(&self) -> Option<&Row> {
+        match self {
+            Request::Read(row, _) | Request::Lock { row, .. } | Request::Invalidate(row) => {
+                Some(row)
+            }
+            Request::Write(write) => Some(&write.row),
+            _ => None,
+        }
+    }
+
+    /// Whether it locks a row or a table.
+    pub fn is_lock(&self) -> bool {
+        matches!(self, Request::Lock { .. } | Request::LockTable(_))
+    }
+
     fn references(&mut self, visit: &mut Visit) {
         match self {
             Request::Operation(call) | Request::Broadcast(call) => {

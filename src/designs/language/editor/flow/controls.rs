@@ -159,9 +159,7 @@ impl<'a> Lister<'a> {
 
     /// Whether the step makes requests and takes no lock, which would end with a `try` or `repeat` around it.
     fn can_be_wrapped(self) -> bool {
-        let locks =
-            |request: &Request| matches!(request, Request::Lock { .. } | Request::LockTable(_));
-        !self.shape.requests().is_empty() && !self.shape.requests().iter().any(locks)
+        !self.shape.requests().is_empty() && !self.shape.requests().iter().any(Request::is_lock)
     }
 
     fn blocks(self, kind: Kind) -> impl Iterator<Item = &'a String> {
@@ -238,7 +236,7 @@ impl<'a> Lister<'a> {
     }
 
     fn key(self) -> Option<Control> {
-        let key = self.request()?.to_row()?.key.as_ref().map(print::expression);
+        let key = self.request()?.row()?.key.as_ref().map(print::expression);
         suggesting(self.typed("Key", StepField::Key, key, "key: _", "key"), KEYS)
     }
 

@@ -25,7 +25,7 @@ pub fn set(tree: &mut Tree, id: &StepId, option: &StepOption) -> Done {
         StepOption::Locked(is_locked) => match (lock_before(tree, id), is_locked) {
             (Some(lock), false) => steps::take(tree, &lock).map(drop),
             (None, true) => {
-                let lock = steps::request(Access::Lock, request?.to_row().ok_or(UNFIT)?);
+                let lock = steps::request(Access::Lock, request?.row().ok_or(UNFIT)?.clone());
                 steps::insert(tree, id, call(lock, None))
             }
             _ => Ok(()),
@@ -139,7 +139,7 @@ fn set_access(tree: &mut Tree, id: &StepId, old: &Request, wanted: Access) -> Do
             Err("This write has an effect, an event or a cache: remove that first, or add a read as another step".into())
         }
         _ => change_request(tree, id, &|request| {
-            *request = steps::request(wanted, request.to_row()?);
+            *request = steps::request(wanted, request.row()?.clone());
             Some(())
         }),
     }
@@ -148,7 +148,7 @@ fn set_access(tree: &mut Tree, id: &StepId, old: &Request, wanted: Access) -> Do
 /// The earlier step of the same list that still holds a lock on the row of this one.
 pub fn lock_before(tree: &Tree, id: &StepId) -> Option<StepId> {
     let steps = address::list(tree, id);
-    let row = |request: &Request| request.to_row().map(|row| print::row(&row));
+    let row = |request: &Request| request.row().map(print::row);
     let own = Shape::of(steps.get(id.index)?).request(tree)?;
 
     for (index, step) in steps[..id.index].iter().enumerate().rev() {

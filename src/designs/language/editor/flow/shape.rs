@@ -149,8 +149,4 @@ impl Request {
             _ => None,
         }
     }
-
-    pub(super) fn to_row(&self) -> Option<Row> {
-        self.clone().row_mut().cloned()
-    }
 }

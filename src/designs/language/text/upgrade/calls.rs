@@ -23,8 +23,7 @@ fn may_commit_in_two_phases(operation: &Operation, edge: &Subject) -> bool {
     let steps = operation.all_steps();
     let requests = || steps.iter().flat_map(|step| step.act.requests());
     let has_transaction = steps.iter().any(|Step { act, .. }| matches!(act, Act::Transaction(..)));
-    let locks =
-        requests().any(|request| matches!(request, Request::Lock { .. } | Request::LockTable(_)));
+    let locks = requests().any(Request::is_lock);
 
     let blocks = requests().filter_map(|request| edge.tree.block(&request.block().text));
     let stores = blocks.filter(|block| block.kind == Kind::Store);

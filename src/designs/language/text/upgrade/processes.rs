@@ -34,7 +34,6 @@ pub fn may_exit_holding(service: &Subject) -> bool {
 }
 
 fn begins_transaction(step: &Step) -> bool {
-    let locks =
-        |request: &&Request| matches!(request, Request::Lock { .. } | Request::LockTable(_));
-    matches!(step.act, Act::Transaction(..)) || step.act.requests().iter().any(locks)
+    matches!(step.act, Act::Transaction(..))
+        || step.act.requests().into_iter().any(Request::is_lock)
 }

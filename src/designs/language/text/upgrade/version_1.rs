@@ -6,7 +6,7 @@ use super::respell::respell;
 use crate::keys::{self, key_name};
 use crate::text::lines::comment_start;
 use crate::text::tables::Mode;
-use crate::text::tree::{Claim, Kind, Request};
+use crate::text::tree::{Claim, Kind};
 use crate::text::{normalise, reader};
 
 /// The defaults of version 1 that can flatter a design: a cache always hits, replicas share the reads, and a forgotten
@@ -46,7 +46,7 @@ pub fn from_version_1(lines: &[&str]) -> Vec<String> {
 
     let wrong: BTreeSet<usize> = errors.iter().map(|it| it.statement).collect();
     let requests = tree.all_steps().flat_map(|it| it.act.requests());
-    let locks = requests.filter(|it| matches!(it, Request::Lock { .. } | Request::LockTable(_)));
+    let locks = requests.filter(|request| request.is_lock());
     let locked: BTreeSet<&str> = locks.map(|it| it.block().text.as_str()).collect();
     let mut marks = vec![String::new(); code.len()];
     for block in tree.blocks.iter().filter(|it| !wrong.contains(&it.name.position.line)) {

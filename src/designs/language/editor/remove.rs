@@ -70,8 +70,9 @@ fn cut(tree: &mut Tree, gone: Option<&str>, is_cut: &IsCut) -> Done {
         };
         block.operations.retain(|operation| !is_unsubscribed(operation));
         for operation in &mut block.operations {
-            let pruner = Pruner { keeps_caches: true, ..Pruner::new(name, is_cut, &unserved) };
-            pruner.operation(operation);
+            let (lost, assigned) = Default::default();
+            Pruner { caller: name, is_cut, unserved: &unserved, lost, assigned }
+                .operation(operation);
         }
     }
     graph::prune_edges(tree);
@@ -115,8 +116,6 @@ struct Pruner<'a> {
     caller: &'a str,
     is_cut: &'a IsCut<'a>,
     unserved: &'a [Unserved],
-    /// Whether `read db via cache` becomes `read cache` when it loses its store.
-    keeps_caches: bool,
     /// The variables of removed steps.
     lost: BTreeSet<String>,
     /// The variables of the steps that stay, so far.
@@ -135,18 +134,7 @@ pub fn variable(step: &Step) -> Option<String> {
     }
 }
 
-impl<'a> Pruner<'a> {
-    fn new(caller: &'a str, is_cut: &'a IsCut<'a>, unserved: &'a [Unserved]) -> Pruner<'a> {
-        Pruner {
-            caller,
-            is_cut,
-            unserved,
-            keeps_caches: false,
-            lost: BTreeSet::new(),
-            assigned: BTreeSet::new(),
-        }
-    }
-
+impl Pruner<'_> {
     /// An operation that loses all its steps still takes a moment, so that users who wait for it let time pass.
     fn operation(mut self, operation: &mut Operation) {
         let was_empty = is_empty(&operation.steps);
@@ -166,8 +154,9 @@ impl<'a> Pruner<'a> {
         let mut stays = !(is_unguarded && step.ends_operation());
         match &mut step.act {
             Act::Call { requests, via, undo, .. } => {
+                // `read db via cache` becomes `read cache` when it loses its store.
                 if let [Request::Read(row, source)] = &mut requests[..]
-                    && let Some(cache) = via.take_if(|_| self.keeps_caches && self.cuts(&row.block))
+                    && let Some(cache) = via.take_if(|_| self.cuts(&row.block))
                 {
                     row.block = cache;
                     *source = None;

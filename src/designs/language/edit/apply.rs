@@ -3,11 +3,10 @@
 use kernel::time::Duration;
 
 use super::{Edit, Effect, OperationPath, Rewrite, Setting, Target, steps};
-use crate::editor::{first_message, forms::assign, graph, sweeper};
+use crate::editor::{finish, first_message, forms::assign, graph, sweeper};
 use crate::model;
 use crate::origins;
 use crate::quantity::{Burst, Rate};
-use crate::text;
 use crate::text::settings::{Settings, Value};
 use crate::text::tree::{Arrivals, Block, Comments, Edge, Name, Operation, Tree};
 
@@ -30,9 +29,7 @@ pub fn apply(statements: &[&str], edits: &[Edit]) -> Result<Vec<String>, String>
         block.into_iter().for_each(|it| it.comments.append(gone.comments.clone()));
     }
     origins::withdraw(&unedited, &mut tree);
-    text::normalise(&mut tree);
-    let lines = text::print(&tree);
-    model::check(&lines).map(|()| lines).map_err(first_message)
+    finish(&mut tree, false)
 }
 
 fn carry_out(tree: &mut Tree, effect: &Effect) -> Option<()> {

@@ -7,10 +7,9 @@ use pattern::editor::{Change, Part};
 use run::syntax::unknown_name_error;
 
 use super::forms::{self, assign, settings_of};
-use super::{Done, calls, derived, find, first_message, graph, read, remove};
+use super::{Done, calls, derived, find, finish, graph, read, remove};
 use crate::assumptions::{Answer, Aspect, Aspects};
 use crate::keys::{self, key_name::*};
-use crate::model::check;
 use crate::text::settings::{Settings, Syntax, Value};
 use crate::text::tree::{Act, Claim, Kind, Position, Promise, Tree};
 use crate::text::walk::each_step;
@@ -20,9 +19,7 @@ use crate::text::{self, print, values};
 pub fn answer(lines: &[&str], answer: &Answer) -> Done<Vec<String>> {
     let mut tree = read(lines)?;
     apply(&mut tree, answer)?;
-    text::normalise(&mut tree);
-    let lines = print(&tree);
-    check(&lines).map(|()| lines).map_err(first_message)
+    finish(&mut tree, false)
 }
 
 /// The keys of a form that hold the value of an aspect.
@@ -266,8 +263,8 @@ pub fn carry_over(earlier: &[&str], imported: &[&str]) -> Done<Carried> {
     let mut dropped = Vec::new();
     let mut attempt = |part: &Part, aspect: Aspect, edit: &dyn Fn(&mut Tree) -> Done| {
         let mut edited = tree.clone();
-        match edit(&mut edited).and_then(|()| check(&printed(&mut edited)).map_err(first_message)) {
-            Ok(()) => tree = edited,
+        match edit(&mut edited).and_then(|()| finish(&mut edited, false)) {
+            Ok(_) => tree = edited,
             Err(reason) => {
                 let (word, part) = (aspect.word(), title(part));
                 dropped.push(format!("The answer about “{word}” of {part} is dropped. {reason}"));

@@ -124,7 +124,7 @@ fn change(lines: &[&str], change: &Change) -> Done<Vec<String>> {
 }
 
 /// Prints and checks a changed tree. A change that removes something takes the promises about it along.
-fn finish(tree: &mut Tree, removes: bool) -> Done<Vec<String>> {
+pub(crate) fn finish(tree: &mut Tree, removes: bool) -> Done<Vec<String>> {
     text::normalise(tree);
     let mut lines = print(tree);
     let Err(errors) = check(&lines) else { return Ok(lines) };

@@ -245,6 +245,13 @@ impl Settings {
         let value = self.value(key.name).unwrap_or(Value::Choice(0));
         T::from_value(value).expect("the key has no choices")
     }
+
+    /// The value of a choice that says to what another setting applies. A profile must not take the effect from a setting that
+    /// the design itself states, so then its choice does not count.
+    pub fn scope<T: FromValue>(&self, key: Key<T>, setting: impl AsRef<str>) -> T {
+        let ignores_profile = self.written(setting).is_some() && self.written(key).is_none();
+        if ignores_profile { Settings::none(self.table).choice(key) } else { self.choice(key) }
+    }
 }
 
 impl Spec {

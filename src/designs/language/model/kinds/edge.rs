@@ -163,17 +163,8 @@ impl Policy {
             settings.find(keys::SLOW_START).is_some() || route == Route::ActivePassive;
         let has_checks = needs_health && eject.is_none() || settings.find(keys::PROBE).is_some();
 
-        // A profile must not take the effect from a timeout, a back-off or a budget that the design itself states.
-        let timeout_for =
-            match (settings.written(keys::TIMEOUT), settings.written(keys::TIMEOUT_FOR)) {
-                (Some(_), None) => tables::TimeoutFor::Attempt,
-                _ => settings.choice(keys::TIMEOUT_FOR),
-            };
-        let backoff_for =
-            match (settings.written(keys::BACKOFF), settings.written(keys::BACKOFF_FOR)) {
-                (Some(_), None) => BackoffFor::All,
-                _ => settings.choice(keys::BACKOFF_FOR),
-            };
+        let timeout_for = settings.scope(keys::TIMEOUT_FOR, keys::TIMEOUT);
+        // A profile must not take the effect from a budget that the design itself states.
         let concurrent_retries =
             match (settings.chosen(keys::BUDGET), settings.written(keys::CONCURRENT_RETRIES)) {
                 (Some(_), None) => None,
@@ -186,7 +177,7 @@ impl Policy {
 
         Policy {
             keeps_primary,
-            backoff_for,
+            backoff_for: settings.scope(keys::BACKOFF_FOR, keys::BACKOFF),
             concurrent_retries,
             timeout: settings.get(keys::TIMEOUT),
             has_default_timeout: settings.find(keys::TIMEOUT).is_none(),

@@ -69,14 +69,7 @@ impl Store {
         let mut capacity = Capacity::of(settings);
         capacity.workers = capacity.workers.min(max_connections.unwrap_or(u16::MAX));
 
-        // A profile must not take the effect from a timeout that the design itself states.
-        let lock_timeout_for = match (
-            settings.written(keys::LOCK_TIMEOUT),
-            settings.written(keys::LOCK_TIMEOUT_FOR),
-        ) {
-            (Some(_), None) => LockTimeoutFor::All,
-            _ => settings.choice(keys::LOCK_TIMEOUT_FOR),
-        };
+        let lock_timeout_for = settings.scope(keys::LOCK_TIMEOUT_FOR, keys::LOCK_TIMEOUT);
 
         Store {
             read: settings.get(keys::READ),

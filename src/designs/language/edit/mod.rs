@@ -25,7 +25,6 @@ use serde::{Deserialize, Serialize};
 use crate::editor::forms::assign;
 use crate::text::settings::Settings;
 use crate::text::tree::{Block, Call, Kind, Operation, Tree};
-use crate::text::values;
 
 /// A change of one setting or of some steps. It names what it changes, so that edits can be combined in any order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -179,8 +178,7 @@ impl Callee {
 
 /// The edit that gives a key a value; `None` if the key has it already, or cannot have it.
 pub fn setting(target: Target, settings: &Settings, key: &str, value: &str) -> Option<Edit> {
-    let written =
-        |settings: &Settings| settings.find(key).map(|it| values::print(it.spec.syntax, &it.value));
+    let written = |settings: &Settings| settings.find(key).map(|found| found.printed());
     let mut changed = settings.clone();
     assign(&mut changed, key, value).ok()?;
     let text = match value {

@@ -162,7 +162,7 @@ pub fn form(tree: &mut Tree, part: &Part) -> Option<Form> {
     let own = place.settings(tree).clone();
     let setting = |spec: &'static Spec| {
         let key = spec.about.key;
-        let stated = own.stated(key).map(|setting| values::print(spec.syntax, &setting.value));
+        let stated = own.stated(key).map(settings::Setting::printed);
         let value = stated.unwrap_or_else(|| spec.about.default.into());
         (own.written(key).is_some() || place.takes(tree, key))
             .then_some(Setting { spec: &spec.about, value })

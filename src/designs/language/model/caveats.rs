@@ -4,7 +4,6 @@ use super::{Block, BlockId, Edge};
 use crate::profiles::{OWN, Scope, Trigger, named_by};
 use crate::text::settings::Settings;
 use crate::text::tree::Tree;
-use crate::text::values;
 
 /// A difference that matters for a block or an edge, if a run shows its sign.
 #[derive(Debug)]
@@ -58,9 +57,7 @@ fn triggers(
         None => subject.find(key).is_some(),
         Some(OWN) => subject.written(key).is_some(),
         Some("off") => subject.find(key).is_none(),
-        Some(value) => subject
-            .stated(key)
-            .is_some_and(|setting| values::print(setting.spec.syntax, &setting.value) == value),
+        Some(value) => subject.stated(key).is_some_and(|setting| setting.printed() == value),
     };
     named_by(naming)
         .iter()

@@ -15,7 +15,6 @@ use kernel::time::Duration;
 use super::{Profile, Scope, named_by};
 use crate::text::settings::{Setting, Settings, Spec, Syntax, Value};
 use crate::text::tree::{Block, Kind, Operation, Position, Tree};
-use crate::text::values;
 
 const MILLISECOND: u64 = 1_000;
 const SECOND: u64 = 1_000_000;
@@ -121,13 +120,9 @@ impl Control {
 /// Whether the products behave like this without being configured.
 fn is_product_default(setting: &Setting, settings: &Settings) -> bool {
     match settings.of_profile(setting.spec.about.key) {
-        Some(figure) => printed(figure) == printed(setting),
+        Some(figure) => figure.printed() == setting.printed(),
         None => setting.is_default(),
     }
-}
-
-fn printed(setting: &Setting) -> String {
-    values::print(setting.spec.syntax, &setting.value)
 }
 
 fn magnitude(value: &Value) -> Option<u64> {
@@ -143,7 +138,7 @@ fn fill(template: &str, setting: &Setting, replicas: u16) -> Option<String> {
     let (placeholder, tail) = rest.split_once('}')?;
     let value = match (placeholder, &setting.value) {
         (_, Value::Flag(_)) => return None,
-        ("", _) => printed(setting),
+        ("", _) => setting.printed(),
         ("+1", Value::Number(number)) => (number + 1).to_string(),
         ("ms", Value::Span(span)) => span.0.div_ceil(MILLISECOND).to_string(),
         ("s", Value::Span(span)) => span.0.div_ceil(SECOND).to_string(),
@@ -220,7 +215,7 @@ impl Subject {
             let applies = |control: &&Control| {
                 control.scope == scope
                     && control.spec.about.key == setting.spec.about.key
-                    && control.value.is_none_or(|only| only == printed(setting))
+                    && control.value.is_none_or(|only| only == setting.printed())
             };
             Some((profile, profile.controls.iter().find(applies)?))
         });

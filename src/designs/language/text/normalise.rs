@@ -46,11 +46,16 @@ fn merged(all: Vec<Edge>) -> Vec<Edge> {
 }
 
 impl Setting {
+    /// The canonical text of its value.
+    pub fn printed(&self) -> String {
+        values::print(self.spec.syntax, &self.value)
+    }
+
     /// Whether it has its default value, or is a flag that is off.
     pub fn is_default(&self) -> bool {
         // Equal values have the same canonical text.
         let default = self.spec.default_value().unwrap_or(Value::Flag(false));
-        values::print(self.spec.syntax, &self.value) == values::print(self.spec.syntax, &default)
+        self.printed() == values::print(self.spec.syntax, &default)
     }
 }
 

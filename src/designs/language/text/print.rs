@@ -9,7 +9,6 @@ use super::tree::{
     Act, Arrivals, Block, Call, Claim, Comments, Condition, Expression, Fact, Kind, Operation,
     Request, Row, Source, Step, Sweep, Tree, Write,
 };
-use super::values;
 use crate::quantity::{Delay, Span};
 
 /// The most columns of an operation in one line.
@@ -102,7 +101,7 @@ pub fn setting(setting: &Setting) -> String {
         Value::Flag(true) => key.into(),
         Value::Flag(false) => format!("{key}=off"),
         Value::Delay(delay @ Delay::Percentiles(..)) => format!("{key} {delay}"),
-        value => format!("{key}={}", values::print(setting.spec.syntax, value)),
+        _ => format!("{key}={}", setting.printed()),
     }
 }
 

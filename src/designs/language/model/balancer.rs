@@ -15,16 +15,13 @@ pub fn connect(scope: &mut Scope, id: BlockId, balancer: &tree::Block) {
     let Name { text: name, position } = &balancer.name;
     let backends = balancer.backends();
     if backends.is_empty() && !scope.damage.may_lack_settings(*position) {
-        let problem = format!("{name} has no backend");
-        scope.error::<()>(
-            *position,
-            Message::with_advice(problem, "write to= and the name of a service"),
-        );
+        let advice = "write to= and the name of a service";
+        scope.report(*position, Message::with_advice(format!("{name} has no backend"), advice));
     }
 
     for backend in &backends {
         if scope.tree.with_backends(&backend.text).iter().any(|block| block.name.text == *name) {
-            scope.error::<()>(backend.position, format!("{name} would pass requests on to itself"));
+            scope.report(backend.position, format!("{name} would pass requests on to itself"));
         } else if let Some(to) = scope.block_of(&["service", "external", "balancer"], backend) {
             scope.edge(id, to);
         }
@@ -34,10 +31,8 @@ pub fn connect(scope: &mut Scope, id: BlockId, balancer: &tree::Block) {
     for setting in incoming.filter_map(|edge| edge.settings.chosen(keys::IDEMPOTENT)) {
         let advice =
             format!("write “idempotent” on the edge from {name}, which covers these retries too");
-        scope.error::<()>(
-            setting.position,
-            Message::with_advice("A balancer keeps no idempotency keys", advice),
-        );
+        let problem = "A balancer keeps no idempotency keys";
+        scope.report(setting.position, Message::with_advice(problem, advice));
     }
 }
 

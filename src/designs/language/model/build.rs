@@ -140,10 +140,8 @@ fn declare(scope: &mut Scope, block: &tree::Block) -> Option<()> {
     }
     let id = scope.add(name.clone(), keyword, kind, nodes as u16);
     if block.kind.is_load() && operations.is_empty() && !scope.damage.may_lack_steps(id) {
-        scope.error::<()>(
-            *position,
-            Message::with_advice(format!("{name} does nothing"), "write do and a call below it"),
-        );
+        let advice = "write do and a call below it";
+        scope.report(*position, Message::with_advice(format!("{name} does nothing"), advice));
     }
     scope.at_mut(id).product = crate::profiles::brand_of(block);
     scope.at_mut(id).operations = operations;
@@ -194,7 +192,7 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
                 Some(advice) => Message::with_advice(problem, advice),
                 None => problem.into(),
             };
-            scope.error::<()>(setting.position, message);
+            scope.report(setting.position, message);
         }
     };
     needs(
@@ -321,8 +319,7 @@ fn check_edge(scope: &mut Scope, edge: &tree::Edge) -> Option<()> {
             && edge.settings.find(other).is_none()
             && !scope.damage.may_lack_settings(setting.position)
         {
-            scope
-                .error::<()>(setting.position, format!("“{key}” needs “{other}” on the same edge"));
+            scope.report(setting.position, format!("“{key}” needs “{other}” on the same edge"));
         }
     }
     let probe: Name = edge.settings.optional(keys::PROBE)?;
@@ -380,11 +377,8 @@ fn check_cycles(scope: &mut Scope) {
                 .map_or(&block.name, |declared| &declared.name)
                 .position;
             let cycle = cycle.join(" → ");
-            scope.error::<()>(
-                position,
-                format!("These calls never end, because each makes the next: {cycle}"),
-            );
-            return;
+            let message = format!("These calls never end, because each makes the next: {cycle}");
+            return scope.report(position, message);
         }
     }
 }

@@ -111,7 +111,7 @@ pub fn resolve(scope: &mut Scope) -> (Vec<Promise>, Option<Duration>, Vec<FactId
             recovery = Some(within);
         } else if promises.len() == limits::PROMISES {
             let message = format!("A design has at most {} promises", limits::PROMISES);
-            scope.error::<()>(promise.position, message);
+            scope.report(promise.position, message);
             break;
         } else {
             let claim = claim(scope, &promise.claim);

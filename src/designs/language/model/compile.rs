@@ -407,7 +407,7 @@ impl Compiler<'_, '_> {
         let store = self.scope.at(self.scope.edges[usize::from(edge)].to);
         if matches!(&store.kind, Kind::Store(it) if it.is_leaderless()) {
             let problem = format!("{what} needs a primary, and {} has none", store.name);
-            self.scope.error::<()>(position, Message::with_advice(problem, "write mode=majority"));
+            self.scope.report(position, Message::with_advice(problem, "write mode=majority"));
         }
     }
 

@@ -205,10 +205,7 @@ fn places(scope: &mut Scope) -> Vec<Place> {
     for (region, declared) in (0..).zip(&scope.tree.regions) {
         let Name { text: name, position } = &declared.name;
         if regions.len() == limits::REGIONS {
-            scope.error::<()>(
-                *position,
-                format!("A design has at most {} regions", limits::REGIONS),
-            );
+            scope.report(*position, format!("A design has at most {} regions", limits::REGIONS));
             break;
         }
         let is_new = regions.iter().all(|it| it.name != *name);

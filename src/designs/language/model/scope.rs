@@ -29,9 +29,14 @@ pub struct Scope<'a> {
 }
 
 impl Scope<'_> {
-    /// Reports an error. It returns nothing, for `?`.
-    pub fn error<T>(&mut self, position: Position, message: impl Into<Message>) -> Option<T> {
+    /// Reports an error.
+    pub fn report(&mut self, position: Position, message: impl Into<Message>) {
         self.errors.push(position.locate(message));
+    }
+
+    /// Reports an error, and returns nothing, for `?`.
+    pub fn error<T>(&mut self, position: Position, message: impl Into<Message>) -> Option<T> {
+        self.report(position, message);
         None
     }
 
@@ -43,7 +48,7 @@ impl Scope<'_> {
     /// Reports an error unless something is so.
     pub fn require(&mut self, is_so: bool, position: Position, message: impl FnOnce() -> String) {
         if !is_so {
-            self.error::<()>(position, message());
+            self.report(position, message());
         }
     }
 

@@ -195,12 +195,8 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
             scope.report(setting.position, message);
         }
     };
-    needs(
-        &[REQUEST_MEMORY],
-        settings.find(keys::MEMORY).is_some(),
-        "a limit, like memory=512MB",
-        None,
-    );
+    let has_limit = settings.find(keys::MEMORY).is_some();
+    needs(&[REQUEST_MEMORY], has_limit, "a limit, like memory=512MB", None);
     match kind {
         Kind::Load(load) => {
             needs(&[THINK], matches!(load.arrivals, Arrivals::Closed(_)), "a closed load", None);
@@ -209,28 +205,16 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
         }
         Kind::Service(service) => {
             let scaling = Scaling::of(settings);
-            needs(
-                &[SIGNAL, PERIOD, SCALING, COOLDOWN],
-                scaling.is_some(),
-                "autoscale=3..12 at 70%",
-                None,
-            );
+            let of_scaling = [SIGNAL, PERIOD, SCALING, COOLDOWN];
+            needs(&of_scaling, scaling.is_some(), "autoscale=3..12 at 70%", None);
             let is_stabilized =
                 scaling.as_ref().is_some_and(|scaling| scaling.pace == super::Pace::Stabilized);
-            needs(
-                &[SCALE_UP, SCALE_UP_MIN, SCALE_UP_TO, SCALE_DOWN],
-                is_stabilized,
-                "an autoscaler with scaling=stabilized",
-                None,
-            );
+            let rate_limits = [SCALE_UP, SCALE_UP_MIN, SCALE_UP_TO, SCALE_DOWN];
+            needs(&rate_limits, is_stabilized, "an autoscaler with scaling=stabilized", None);
             let watches_cpu = scaling.as_ref().is_some_and(|scaling| scaling.signal == Signal::Cpu);
             needs(&[CPU_REQUEST], watches_cpu, "an autoscaler with signal=cpu", None);
-            needs(
-                &[UNAVAILABLE],
-                service.lifecycle.rollout == super::Rollout::Surge,
-                "rollout=surge",
-                None,
-            );
+            let surges = service.lifecycle.rollout == super::Rollout::Surge;
+            needs(&[UNAVAILABLE], surges, "rollout=surge", None);
             let is_fixed = scaling.is_none() && settings.find(keys::MAX_REPLICAS).is_none();
             needs(&[LEADER], is_fixed, "a fixed number of replicas", None);
             let is_enough =
@@ -238,12 +222,8 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
             needs(&[MAX_REPLICAS], is_enough, "at least as many as replicas=", None);
             match scaling.map(|it| (it.signal, it.bounds.target)) {
                 Some((Signal::Cpu | Signal::Workers, Target::Count(_))) => {
-                    needs(
-                        &[AUTOSCALE],
-                        false,
-                        "a target like at 70%, or signal=queue or lag",
-                        None,
-                    );
+                    let target = "a target like at 70%, or signal=queue or lag";
+                    needs(&[AUTOSCALE], false, target, None);
                 }
                 Some((Signal::Queue | Signal::Lag, Target::Share(_))) => {
                     needs(&[AUTOSCALE], false, "a target like at 100 for a queue or lag", None);
@@ -264,27 +244,15 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
                 LOCK_TIMEOUT_FOR,
             ];
             needs(&keys, !store.is_leaderless(), "a primary", Some("write mode=majority"));
-            needs(
-                &[RESERVED_CONNECTIONS],
-                store.max_connections.is_some(),
-                "max-connections=",
-                None,
-            );
+            let limits_connections = store.max_connections.is_some();
+            needs(&[RESERVED_CONNECTIONS], limits_connections, "max-connections=", None);
             let has_arbiter = store.election == Election::Arbiter;
             let has_votes = store.mode == Mode::Majority;
             needs(&[ARBITER], has_arbiter, "election=arbiter", None);
-            needs(
-                &[ELECTION],
-                !(has_arbiter && has_votes),
-                "mode=async or mode=sync for an arbiter",
-                None,
-            );
-            needs(
-                &[SYNC_TIMEOUT],
-                has_arbiter && store.mode == Mode::Sync,
-                "mode=sync and election=arbiter",
-                None,
-            );
+            let decides_alone = !(has_arbiter && has_votes);
+            needs(&[ELECTION], decides_alone, "mode=async or mode=sync for an arbiter", None);
+            let can_drop_standby = has_arbiter && store.mode == Mode::Sync;
+            needs(&[SYNC_TIMEOUT], can_drop_standby, "mode=sync and election=arbiter", None);
         }
         Kind::Broker(broker) => {
             let is_log = broker.partitions.is_some();
@@ -292,12 +260,8 @@ fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
                 [REBALANCE, EAGER_REBALANCE, POLL, POLL_TIMEOUT_BY, COMMIT_INTERVAL, MEMBERSHIP];
             needs(&[SESSION_TIMEOUT], broker.has_sessions(), "a log", Some("write partitions="));
             needs(&of_logs, is_log, "a log", Some("write partitions="));
-            needs(
-                &[PUSH, REDELIVERY, DUPLICATES, REORDERS, MAX_LENGTH],
-                !is_log,
-                "a queue, not a log",
-                None,
-            );
+            let of_queues = [PUSH, REDELIVERY, DUPLICATES, REORDERS, MAX_LENGTH];
+            needs(&of_queues, !is_log, "a queue, not a log", None);
             needs(&[OVERFLOW], broker.max_length.is_some(), "max-length=", None);
         }
         Kind::Cache(_) | Kind::Autoscaler(..) | Kind::KeyStore | Kind::Arbiter(_) => {}

@@ -1,7 +1,7 @@
 //! The defaults that version 3 has changed.
 
-use super::stores;
 use super::version_2::Subject;
+use super::{calls, processes, stores};
 use crate::keys;
 
 /// A setting whose default was another in version 2.
@@ -16,90 +16,53 @@ pub struct ChangedDefault {
     pub flatters: Option<&'static str>,
 }
 
+const fn changed(
+    keyword: &'static str,
+    old: &'static str,
+    matters: fn(&Subject) -> bool,
+) -> ChangedDefault {
+    ChangedDefault { keyword, old, matters, flatters: None }
+}
+
+impl ChangedDefault {
+    const fn flattering(self, assumption: &'static str) -> ChangedDefault {
+        ChangedDefault { flatters: Some(assumption), ..self }
+    }
+}
+
 /// A default that flatters only some designs has two rows, the flattering one first.
 pub static CHANGED_DEFAULTS: &[ChangedDefault] = &[
     // Calls.
-    ChangedDefault {
-        keyword: "edge",
-        old: "late=accept",
-        matters: super::calls::is_retried,
-        flatters: Some("a response after its timeout still counts as a success"),
-    },
-    ChangedDefault {
-        keyword: "edge",
-        old: "late=accept",
-        matters: super::calls::is_repeated_without_retries,
-        flatters: None,
-    },
-    ChangedDefault {
-        keyword: "service",
-        old: "cancellable",
-        matters: super::calls::gets_deadlines,
-        flatters: Some("a deadline stops work that is running"),
-    },
-    ChangedDefault {
-        keyword: "external",
-        old: "cancellable",
-        matters: super::calls::gets_deadlines,
-        flatters: Some("a deadline stops a third party's work"),
-    },
+    changed("edge", "late=accept", calls::is_retried)
+        .flattering("a response after its timeout still counts as a success"),
+    changed("edge", "late=accept", calls::is_repeated_without_retries),
+    changed("service", "cancellable", calls::gets_deadlines)
+        .flattering("a deadline stops work that is running"),
+    changed("external", "cancellable", calls::gets_deadlines)
+        .flattering("a deadline stops a third party's work"),
     // Stores.
-    ChangedDefault {
-        keyword: "store",
-        old: "election=unilateral",
-        matters: |store| stores::fails_over(store) && !stores::votes(store),
-        flatters: Some("a replica can take over without a majority or an arbiter"),
-    },
-    ChangedDefault {
-        keyword: "store",
-        old: "election=unilateral",
-        matters: |store| stores::fails_over(store) && stores::votes(store),
-        flatters: None,
-    },
-    ChangedDefault {
-        keyword: "store",
-        old: "write-lock=instant",
-        matters: |store| stores::locks_longer(store) && stores::has_hot_row(store),
-        flatters: Some("writes of one row need not take turns"),
-    },
-    ChangedDefault {
-        keyword: "store",
-        old: "write-lock=instant",
-        matters: |store| stores::locks_longer(store) && !stores::has_hot_row(store),
-        flatters: None,
-    },
+    changed("store", "election=unilateral", |store| {
+        stores::fails_over(store) && !stores::votes(store)
+    })
+    .flattering("a replica can take over without a majority or an arbiter"),
+    changed("store", "election=unilateral", |store| {
+        stores::fails_over(store) && stores::votes(store)
+    }),
+    changed("store", "write-lock=instant", |store| {
+        stores::locks_longer(store) && stores::has_hot_row(store)
+    })
+    .flattering("writes of one row need not take turns"),
+    changed("store", "write-lock=instant", |store| {
+        stores::locks_longer(store) && !stores::has_hot_row(store)
+    }),
     // Processes.
-    ChangedDefault {
-        keyword: "service",
-        old: "rollout=timed",
-        matters: |service| service.gets_command("deploy"),
-        flatters: None,
-    },
-    ChangedDefault {
-        keyword: "service",
-        old: "scaling=direct",
-        matters: super::processes::is_autoscaled,
-        flatters: Some("an autoscaler adds any number of replicas in one step"),
-    },
-    ChangedDefault {
-        keyword: "service",
-        old: "cooldown=60s",
-        matters: super::processes::is_autoscaled,
-        flatters: None,
-    },
-    ChangedDefault {
-        keyword: "service",
-        old: "silent-exit",
-        matters: super::processes::may_exit_holding,
-        flatters: None,
-    },
+    changed("service", "rollout=timed", |service| service.gets_command("deploy")),
+    changed("service", "scaling=direct", processes::is_autoscaled)
+        .flattering("an autoscaler adds any number of replicas in one step"),
+    changed("service", "cooldown=60s", processes::is_autoscaled),
+    changed("service", "silent-exit", processes::may_exit_holding),
     // Brokers.
-    ChangedDefault {
-        keyword: "broker",
-        old: "poll=per-partition",
-        matters: |broker| {
-            broker.settings.find(keys::PARTITIONS).is_some() || broker.settings.flag(keys::RETAIN)
-        },
-        flatters: None,
-    },
+    changed("broker", "poll=per-partition", |broker| {
+        broker.settings.find(keys::PARTITIONS).is_some() || broker.settings.flag(keys::RETAIN)
+    }),
 ];

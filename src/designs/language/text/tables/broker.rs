@@ -116,7 +116,7 @@ pub(super) const BROKER: &[Spec] = &[
         "A rebalance also waits until every consumer has finished its poll.",
     )
     .since(7),
-    count(keys::PREFETCH, "", 1, limits::COUNT, "The prefetch of consumers that state none.")
+    bound(keys::PREFETCH, "The prefetch of consumers that state none.")
         .slider("1", "1000")
         .or(&["max-poll-records"]),
     choice(keys::POLL, "How a consumer fetches from the partitions of a log."),

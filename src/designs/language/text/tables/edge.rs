@@ -148,24 +148,16 @@ pub const OF_DELIVERIES: [&str; 5] = [
 
 /// The setting without which a setting of an edge has no effect.
 pub fn edge_prerequisite(key: &str) -> Option<&'static str> {
+    use key_name::*;
     Some(match key {
-        key_name::POOL_TIMEOUT => key_name::POOL,
-        key_name::KEY_TTL => key_name::IDEMPOTENT,
-        key_name::NO_FAILBACK => key_name::ROUTE,
-        key_name::BREAKER_PROBES | key_name::HALF_OPEN | key_name::SLOW_CALL => key_name::BREAKER,
-        key_name::SLOW_RATE => key_name::SLOW_CALL,
-        key_name::CHECK_TIMEOUT
-        | key_name::CHECK_FROM
-        | key_name::CHECK_WORKER
-        | key_name::FALL
-        | key_name::RISE => key_name::CHECK,
-        key_name::EJECT_ON
-        | key_name::EJECT_FOR
-        | key_name::EJECT_FOR_MAX
-        | key_name::EJECT_MAX
-        | key_name::EJECT_MIN_REPLICAS
-        | key_name::EJECT_MAX_STRICT
-        | key_name::EJECT_TRIAL => key_name::EJECT,
+        POOL_TIMEOUT => POOL,
+        KEY_TTL => IDEMPOTENT,
+        NO_FAILBACK => ROUTE,
+        BREAKER_PROBES | HALF_OPEN | SLOW_CALL => BREAKER,
+        SLOW_RATE => SLOW_CALL,
+        CHECK_TIMEOUT | CHECK_FROM | CHECK_WORKER | FALL | RISE => CHECK,
+        EJECT_ON | EJECT_FOR | EJECT_FOR_MAX | EJECT_MAX | EJECT_MIN_REPLICAS
+        | EJECT_MAX_STRICT | EJECT_TRIAL => EJECT,
         _ => return None,
     })
 }
@@ -208,11 +200,8 @@ pub const EDGE: &[Spec] = &[
         "Whether a response after its timeout still ends a call that is being retried.",
     ),
     spec(keys::BUDGET, "", "The retry budget, as a share of the calls.").slider("1%", "100%"),
-    count(
+    bound(
         keys::CONCURRENT_RETRIES,
-        "",
-        1,
-        limits::COUNT,
         "How many calls a node may be retrying at a time. Others are not retried.",
     )
     .since(4)
@@ -239,15 +228,12 @@ pub const EDGE: &[Spec] = &[
         "Whether a rejection is retried, and counts as a failure for the breaker.",
     )
     .since(7),
-    count(
+    bound(
         keys::BULKHEAD,
-        "",
-        1,
-        limits::COUNT,
         "How many calls a node may have in flight. Further calls fail immediately.",
     )
     .slider("1", "200"),
-    count(keys::POOL, "", 1, limits::COUNT, "How many connections a node has. Calls wait for one.")
+    bound(keys::POOL, "How many connections a node has. Calls wait for one.")
         .slider("1", "200")
         .or(&["connections"]),
     spec(keys::POOL_TIMEOUT, "30s", "How long a call waits for a connection.")

@@ -113,6 +113,11 @@ const fn count(key: Key<u16>, default: Text, least: u16, most: u16, help: Text) 
     with_syntax(key.name, default, Syntax::Number(least as i64, most as i64), help)
 }
 
+/// A count that is off unless it is written.
+const fn bound(key: Key<u16>, help: Text) -> Spec {
+    count(key, "", 1, limits::COUNT, help)
+}
+
 const fn number(key: Key<i64>, default: Text, least: i64, most: i64, help: Text) -> Spec {
     with_syntax(key.name, default, Syntax::Number(least, most), help)
 }

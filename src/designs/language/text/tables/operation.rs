@@ -29,20 +29,11 @@ pub const OPERATION: &[Spec] = &[
     ERRORS,
     FAILS,
     LIMIT,
-    count(
-        keys::CONCURRENCY,
-        "",
-        1,
-        limits::COUNT,
-        "How many of its requests a node takes at a time.",
-    ),
+    bound(keys::CONCURRENCY, "How many of its requests a node takes at a time."),
     spec(keys::GROUP, "", "Its consumer group, if not the name of the service."),
     choice(keys::COMMIT, "Whether an event is committed after it is processed, or before."),
-    count(
+    bound(
         keys::PREFETCH,
-        "",
-        1,
-        limits::COUNT,
         "How many events a node fetches at a time; by default, one for each worker.",
     )
     .or(&["batch", "max-poll-records"]),

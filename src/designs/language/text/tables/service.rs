@@ -60,8 +60,7 @@ pub(super) const SERVICE: &[Spec] = &[
     workers("16", "How many requests a node handles at a time."),
     QUEUE,
     ORDER,
-    count(keys::CORES, "", 1, limits::COUNT, "How many steps of work a node does at a time.")
-        .slider("1", "64"),
+    bound(keys::CORES, "How many steps of work a node does at a time.").slider("1", "64"),
     flag(keys::ASYNC, "A request needs a worker only for its steps of work."),
     CANCELLABLE,
     LIMIT,

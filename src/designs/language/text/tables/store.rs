@@ -129,7 +129,7 @@ pub(super) const STORE: &[Spec] = &[
     spec(keys::ARBITER, "", "The label of its arbiter in pictures.").since(8),
     spec(keys::ELECTION_TIME, "", "How much longer than the failover timeout a replica needs to take over.").slider("100ms", "60s").since(7),
     spec(keys::SYNC_TIMEOUT, "", "With an arbiter, how long writes wait for a silent replica; by default, the failover timeout.").slider("100ms", "60s"),
-    count(keys::MAX_CONNECTIONS, "", 1, limits::COUNT, "How many connections a node accepts. It refuses further ones.").slider("1", "1000"),
+    bound(keys::MAX_CONNECTIONS, "How many connections a node accepts. It refuses further ones.").slider("1", "1000"),
     count(keys::RESERVED_CONNECTIONS, "0", 0, limits::COUNT, "How many of these are kept for administrators. Callers always have at least one.").slider("1", "20").since(7),
     workers("20", "How many connections of a node work at a time."),
     QUEUE,

@@ -98,13 +98,12 @@ pub(crate) fn add_values(tree: &mut Tree) {
 /// Removes the origins of the settings that an edit has changed, since their files state another value.
 pub(crate) fn withdraw(before: &Tree, after: &mut Tree) {
     for block in &mut after.blocks {
-        if let Some(old) = before.blocks.iter().find(|old| old.name.text == block.name.text) {
+        if let Some(old) = before.block(&block.name.text) {
             withdraw_changed(&mut block.comments, &old.settings, &block.settings);
         }
     }
     for edge in &mut after.edges {
-        let ends = (&edge.from.text, &edge.to.text);
-        if let Some(old) = before.edges.iter().find(|old| (&old.from.text, &old.to.text) == ends) {
+        if let Some(old) = before.edge(&edge.from.text, &edge.to.text) {
             withdraw_changed(&mut edge.comments, &old.settings, &edge.settings);
         }
     }

@@ -175,7 +175,7 @@ impl FromStr for Delay {
 }
 
 /// How often something happens: `80/s`, with up to three decimals. The number is per thousand seconds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Hash)]
 pub struct Rate(pub u64);
 
 impl Rate {
@@ -212,12 +212,6 @@ impl FromStr for Rate {
     type Err = String;
     fn from_str(text: &str) -> Result<Rate, String> {
         units::whole(text, units::rate)
-    }
-}
-
-impl PartialOrd for Rate {
-    fn partial_cmp(&self, other: &Rate) -> Option<std::cmp::Ordering> {
-        self.0.partial_cmp(&other.0)
     }
 }
 

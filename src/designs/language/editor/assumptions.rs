@@ -302,7 +302,7 @@ pub fn carry_over(earlier: &[&str], imported: &[&str]) -> Done<Carried> {
                 copy_settings(settings, settings_of(tree, &part)?, aspect);
                 copy_statements(&earlier, tree, &part, aspect)?;
                 let agrees = is_assumed || printed(tree) == before;
-                agrees.then_some(()).ok_or_else(|| "The import states another value".into())
+                agrees.ok_or_else(|| "The import states another value".into())
             });
         }
     }

@@ -13,6 +13,7 @@ use std::mem::take;
 use pattern::editor::{Part, SettingKind, SettingSpec};
 use run::syntax::unknown_name_error;
 
+use super::operations::call;
 use super::{Done, derived, find, forms};
 use crate::keys::key_name;
 pub use crate::text::calls::{CallMode, mode};
@@ -66,7 +67,7 @@ pub fn set(tree: &mut Tree, from: &str, to: &str, wanted: CallMode) -> Done {
         CallMode::Async => rewrite(tree, unwrap_tries)? || rewrite(tree, send_calls)?,
     };
 
-    is_done.then_some(()).ok_or_else(|| match wanted {
+    is_done.ok_or_else(|| match wanted {
         CallMode::Required => format!("{from} handles a failure of {to} in its steps: edit those"),
         CallMode::Optional => format!("{from} needs {to} for a transaction or a lease"),
         CallMode::Async => format!("{from} needs the response of {to}, so it has to wait"),
@@ -84,17 +85,13 @@ fn apply(rule: Rule, steps: &mut Vec<Step>, callee: &str) {
     rule(steps, callee);
 }
 
-fn plain_call(request: Request) -> Act {
-    Act::Call { into: None, requests: vec![request], via: None, undo: None }
-}
-
 #[allow(clippy::ptr_arg, reason = "it is a Rule")]
 fn await_sends(steps: &mut Vec<Step>, callee: &str) {
     for step in steps {
         if let Act::Send(request) = &step.act
             && request.block().text == callee
         {
-            step.act = plain_call(request.clone());
+            step.act = call(request.clone(), None).act;
         }
     }
 }
@@ -129,7 +126,7 @@ fn add_lookups(steps: &mut Vec<Step>, cache: &str) {
     if let Some(index) = steps.iter().position(|step| is_via(step, cache)) {
         let read = Request::Read(Row { block: Name::new(cache), key: None }, None);
         let guard = steps[index].guard.clone();
-        steps.insert(index, Step { guard, ..Step::new(plain_call(read)) });
+        steps.insert(index, Step { guard, ..call(read, None) });
     }
 }
 

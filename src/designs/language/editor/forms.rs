@@ -1,6 +1,7 @@
 //! Lists the settings that make sense for a part, and sets them.
 
 use pattern::editor::{Form, Part, Setting, SettingKind, SettingSpec};
+use pattern::view::join;
 use run::syntax::unknown_name_error;
 
 use super::{Done, assumptions, calls, derived, find, graph, read};
@@ -190,11 +191,7 @@ pub fn form(tree: &mut Tree, part: &Part) -> Option<Form> {
     }
     let operations = (block.kind == Kind::Service || !block.operations.is_empty()).then(|| {
         let lines = print::operations(tree, block);
-        lines
-            .iter()
-            .map(|line| line.strip_prefix("  ").unwrap_or(line))
-            .collect::<Vec<_>>()
-            .join("\n")
+        join(lines.iter().map(|line| line.strip_prefix("  ").unwrap_or(line)), "\n")
     });
     let kind = block.kind.keyword();
     Some(Form { kind, settings, operations })

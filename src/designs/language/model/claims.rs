@@ -283,9 +283,6 @@ fn sentence(claim: &Written) -> String {
         Written::Recovers(_)
         | Written::NoLostUpdate(_)
         | Written::WritesStay(_)
-        | Written::Staleness(..) => {
-            let text = print::claim(claim);
-            text[..1].to_uppercase() + &text[1..]
-        }
+        | Written::Staleness(..) => kernel::prose::capital(&print::claim(claim)),
     }
 }

@@ -90,13 +90,10 @@ fn of_block(scope: &Scope, block: &Block, settings: &Settings, key: &str) -> Opt
 }
 
 fn is_looked_up(scope: &Scope, cache: &Block) -> bool {
-    instructions(scope).any(|instruction| {
+    let operations = scope.blocks.iter().flat_map(|block| &block.operations);
+    operations.flat_map(|operation| &operation.program).any(|instruction| {
         matches!(instruction, Instruction::Call(call) if call.via.is_some_and(|edge| cache.callers.contains(&edge)))
     })
-}
-
-fn instructions<'a>(scope: &'a Scope) -> impl Iterator<Item = &'a Instruction> {
-    scope.blocks.iter().flat_map(|block| &block.operations).flat_map(|operation| &operation.program)
 }
 
 /// What the steps of the design ask along an edge.

@@ -2,6 +2,7 @@
 //! errors.
 
 use pattern::diagnostic::{Located, Message};
+use pattern::view::join;
 use run::syntax::nearest;
 
 use super::compile::requests;
@@ -80,12 +81,7 @@ impl Scope<'_> {
         let article =
             |word: &&str| format!("{} {word}", if *word == "external" { "an" } else { "a" });
         // Who has named the wrong kind of block has hardly meant a balancer.
-        let wanted = keywords
-            .iter()
-            .filter(|word| **word != "balancer")
-            .map(article)
-            .collect::<Vec<_>>()
-            .join(" or ");
+        let wanted = join(keywords.iter().filter(|word| **word != "balancer").map(article), " or ");
         self.error(name.position, format!("{name} is {}, not {wanted}", article(&keyword)))
     }
 

@@ -12,7 +12,7 @@ use std::fmt;
 use kernel::time::Duration;
 
 use crate::model;
-use crate::text::tree::{self, Claim, Comments, Position, Tree};
+use crate::text::tree::{self, Claim, Tree};
 use crate::text::{self, print};
 
 /// How long after the last action the success rate has to be back, unless the design says otherwise.
@@ -70,11 +70,7 @@ pub fn replace(statements: &[String], id: PromiseId, with: &Promise) -> Vec<Stri
     let claim = with.claim.clone();
     match numbered(&tree).get(id.0).and_then(Promise::position) {
         Some(position) => tree.promises[position].claim = claim,
-        None => tree.promises.push(tree::Promise {
-            position: Position::default(),
-            claim,
-            comments: Comments::default(),
-        }),
+        None => tree.add_promise(claim),
     }
     print(&tree)
 }

@@ -34,7 +34,7 @@ pub fn check_name(text: &str) -> Result<(), Message> {
         && text.starts_with(|c: char| c.is_ascii_alphabetic())
         && text.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_')
         && !text.ends_with('-');
-    valid.then_some(()).ok_or_else(|| {
+    valid.ok_or_else(|| {
         let most = limits::NAME;
         Message::with_advice(
             format!("{} is not a name", quoted(text)),
@@ -210,13 +210,13 @@ impl<'a> Cursor<'a> {
 
     /// Takes a symbol that has to be next.
     pub fn expect(&mut self, symbol: &str) -> Read<()> {
-        self.eat(symbol).then_some(()).ok_or_else(|| self.expected(&quoted(symbol)))
+        self.eat(symbol).ok_or_else(|| self.expected(&quoted(symbol)))
     }
 
     /// Checks that nothing but semicolons is left.
     pub fn end(&mut self) -> Read<()> {
         while self.eat(";") {}
-        self.is_empty().then_some(()).ok_or_else(|| self.expected("the end of the line"))
+        self.is_empty().ok_or_else(|| self.expected("the end of the line"))
     }
 
     pub fn error(&self, message: impl Into<Message>) -> Located {

@@ -82,7 +82,7 @@ pub(super) fn flag(cursor: &mut Cursor) -> Option<bool> {
 
 /// Checks that a part of a value was found.
 pub(super) fn needs(found: bool, cursor: &Cursor, part: &str, example: &str) -> Read<()> {
-    found.then_some(()).ok_or_else(|| cursor.expected(&format!("“{part}” as in {example}")))
+    found.ok_or_else(|| cursor.expected(&format!("“{part}” as in {example}")))
 }
 
 /// Reads a word and a time.

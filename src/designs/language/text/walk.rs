@@ -4,8 +4,8 @@ use std::fmt;
 
 use super::settings::{Settings, Value};
 use super::tree::{
-    Act, Block, Claim, Comments, Edge, Expression, Name, Operation, Position, Request, Row, Step,
-    Sweep, Tree, Verb, Write,
+    Act, Block, Claim, Comments, Edge, Expression, Name, Operation, Position, Promise, Request,
+    Row, Step, Sweep, Tree, Verb, Write,
 };
 use crate::decisions::FindingId;
 use crate::keys::key_name;
@@ -280,6 +280,12 @@ impl Tree {
     /// The statement of the edge between two blocks, if it has one.
     pub fn edge(&self, from: &str, to: &str) -> Option<&Edge> {
         self.edges.iter().find(|edge| edge.from.text == from && edge.to.text == to)
+    }
+
+    /// Adds a promise after the others.
+    pub fn add_promise(&mut self, claim: Claim) {
+        let (position, comments) = Default::default();
+        self.promises.push(Promise { position, claim, comments });
     }
 
     /// The steps of all operations, at all depths.

@@ -9,7 +9,7 @@ use super::shape::{Shape, UNFIT, change_write};
 use super::{address, steps};
 use crate::editor::{Done, graph, valid_name};
 use crate::flow::{EffectPromise, StepId};
-use crate::text::tree::{Act, Claim, Comments, Fact, Kind, Name, Position, Promise, Request, Tree};
+use crate::text::tree::{Act, Claim, Fact, Kind, Name, Request, Tree};
 
 /// The deadline of a new promise, as in the promises that the editor offers.
 const DEADLINE: Duration = Duration::secs(5);
@@ -95,14 +95,9 @@ pub fn promise(tree: &mut Tree, id: &StepId, wanted: &EffectPromise, is_made: bo
     match (find_promise(tree, &effect.text, wanted), is_made) {
         (Some(index), false) => drop(tree.promises.remove(index)),
         (None, true) => {
-            let claim = match wanted {
+            tree.add_promise(match wanted {
                 EffectPromise::AtMostOnce => Claim::AtMostOnce(effect),
                 EffectPromise::Follows(cause) => Claim::LeadsTo(Name::new(cause), effect, DEADLINE),
-            };
-            tree.promises.push(Promise {
-                position: Position::default(),
-                claim,
-                comments: Comments::default(),
             });
         }
         _ => {}

@@ -96,10 +96,7 @@ pub fn set(tree: &mut Tree, id: &StepId, option: &StepOption) -> Done {
             };
             sweep.finished.retain(|known| known.text != *fact);
             sweep.finished.extend(is_on.then(|| Name::new(fact)));
-            Ok(sweep
-                .finished
-                .first()
-                .map(drop)
+            Ok((!sweep.finished.is_empty())
                 .ok_or("A sweep needs an effect that finishes a request")?)
         }
         StepOption::Promise(promise, is_made) => effects::promise(tree, id, promise, *is_made),

@@ -48,7 +48,8 @@ pub fn gets_deadlines(subject: &Subject) -> bool {
             }
             if tree
                 .edge(caller, callee)
-                .is_some_and(|edge| edge.settings.find(keys::DEADLINE).is_some())
+                .and_then(|edge| edge.settings.find(keys::DEADLINE))
+                .is_some()
             {
                 return true;
             }

@@ -59,8 +59,6 @@
 mod atomicity;
 mod balancers;
 mod brokers;
-#[cfg(feature = "planted-bugs")]
-mod bugs;
 mod caches;
 mod clients;
 mod clusters;

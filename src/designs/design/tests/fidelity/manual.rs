@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::summary::{Recovery, Summary};
-use super::verdict::{Score, Verdict};
+use super::verdict::Verdict;
 use super::{Comparison, is_updating, path, plot, read};
 
 const PAGE: &str = "docs/reference/fidelity.md";
@@ -44,25 +44,25 @@ fn fill(page: &mut String, section: &str, content: &str) {
 fn scores(comparisons: &[Comparison]) -> String {
     let today = |is_held_out| {
         let set = comparisons.iter().filter(|entry| entry.experiment.is_held_out == is_held_out);
-        Score::of(set.map(Comparison::verdict))
+        Vec::from_iter(set.map(Comparison::verdict))
     };
     let predictions = |is_first| {
         let set =
             comparisons.iter().filter(|entry| entry.experiment.is_committed_first == is_first);
-        Score::of(set.filter_map(|entry| Some(Verdict::of(entry.predicted.as_ref()?, &entry.real))))
+        set.filter_map(|entry| Some(Verdict::of(entry.predicted.as_ref()?, &entry.real))).collect()
     };
 
     let mut table = "| experiments | number | same conclusion | agree, within noise | agree strictly |\n|---|--:|--:|--:|--:|\n".to_string();
-    for (set, score) in [
+    for (set, verdicts) in [
         ("known while the engine was written", today(false)),
         ("predictions committed together with their measurements", predictions(false)),
         ("predictions committed before their measurements", predictions(true)),
         ("both sets of predictions, with today's engine", today(true)),
     ] {
-        let Score { experiments, same_conclusion, agreeing, strictly_agreeing } = score;
-        table += &format!(
-            "| {set} | {experiments} | {same_conclusion} | {agreeing} | {strictly_agreeing} |\n"
-        );
+        let [same, agreeing, strict] =
+            [Verdict::SameConclusion, Verdict::WithinNoise, Verdict::Agrees]
+                .map(|least| verdicts.iter().filter(|verdict| **verdict >= least).count());
+        table += &format!("| {set} | {} | {same} | {agreeing} | {strict} |\n", verdicts.len());
     }
     table
 }

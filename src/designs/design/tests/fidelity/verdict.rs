@@ -84,29 +84,6 @@ impl Verdict {
     }
 }
 
-/// How many experiments reach each verdict.
-#[derive(Debug)]
-pub struct Score {
-    pub experiments: usize,
-    pub same_conclusion: usize,
-    /// Includes those that agree only within the noise.
-    pub agreeing: usize,
-    pub strictly_agreeing: usize,
-}
-
-impl Score {
-    pub fn of(verdicts: impl Iterator<Item = Verdict>) -> Score {
-        let verdicts: Vec<Verdict> = verdicts.collect();
-        let at_least = |least| verdicts.iter().filter(|&&verdict| verdict >= least).count();
-        Score {
-            experiments: verdicts.len(),
-            same_conclusion: at_least(Verdict::SameConclusion),
-            agreeing: at_least(Verdict::WithinNoise),
-            strictly_agreeing: at_least(Verdict::Agrees),
-        }
-    }
-}
-
 #[test]
 fn each_tolerance_has_two_sides() {
     let run = |success_permille, p99_ms, recovery_ms| Summary {

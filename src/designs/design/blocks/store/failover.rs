@@ -44,13 +44,9 @@ pub fn suspicion(store: &Store) -> Duration {
 
 impl Handler<'_, '_, '_> {
     pub(super) fn wait_for_primary(&mut self) {
-        let patience = terms::patience(
-            self.declared.failover,
-            *self.term,
-            self.replica(),
-            self.declared.replicas,
-        );
-        self.cx.set_timer(Timer::Takeover, patience + self.declared.election_time);
+        let Store { failover, replicas, election_time, .. } = *self.declared;
+        let patience = terms::patience(failover, *self.term, self.replica(), replicas);
+        self.cx.set_timer(Timer::Takeover, patience + election_time);
     }
 
     /// Takes in a higher term. An old primary loses its connections, and with them all that is not acknowledged.
@@ -121,21 +117,20 @@ impl Handler<'_, '_, '_> {
     fn request_pre_votes(&mut self) {
         let Role::Backup(_, candidacy) = &mut self.it.role else { return };
         candidacy.pre_votes = Some(NodeSet::default());
-        let has = (self.data.term, self.data.last.index());
-        let request = Replication::RequestPreVote { term: *self.term, has };
-        self.peers().for_each(|peer| self.cx.send(peer, Message::Replication(request.clone())));
+        let request = Replication::RequestPreVote { term: *self.term, has: self.data.progress() };
+        self.peers().for_each(|peer| self.send(peer, request.clone()));
     }
 
     /// Agrees if the primary is silent here too. A backup that has more than the candidate asks for itself instead.
     pub(super) fn on_pre_vote_request(&mut self, from: NodeId, has: (u32, u64)) {
         if self.resumes_empty(from) {
-            return self.cx.send(from, Message::Replication(Replication::PreVote(*self.term)));
+            return self.send(from, Replication::PreVote(*self.term));
         }
         if self.it.role.is_primary() || self.cx.now.since(self.it.heard) < suspicion(self.declared)
         {
             return;
         }
-        let own = (self.data.term, self.data.last.index());
+        let own = self.data.progress();
         if own > has && self.is_eligible() {
             return self.on_silence();
         }
@@ -145,7 +140,7 @@ impl Handler<'_, '_, '_> {
         if own < has || from < self.cx.me() {
             candidacy.pre_votes = None;
         }
-        self.cx.send(from, Message::Replication(Replication::PreVote(*self.term)));
+        self.send(from, Replication::PreVote(*self.term));
     }
 
     pub(super) fn on_pre_vote(&mut self, from: NodeId) {
@@ -169,11 +164,8 @@ impl Handler<'_, '_, '_> {
         if self.declared.mode != Mode::Majority {
             return self.take_over(Standby::Awaited(self.data.last.index()));
         }
-        let request = Replication::RequestVote {
-            term: *self.term,
-            has: (self.data.term, self.data.last.index()),
-        };
-        self.peers().for_each(|peer| self.cx.send(peer, Message::Replication(request.clone())));
+        let request = Replication::RequestVote { term: *self.term, has: self.data.progress() };
+        self.peers().for_each(|peer| self.send(peer, request.clone()));
         self.wait_for_primary();
     }
 

@@ -140,6 +140,10 @@ impl Handler<'_, '_, '_> {
         (first..first + self.declared.replicas).map(NodeId).filter(move |it| *it != me)
     }
 
+    pub(super) fn send(&mut self, to: NodeId, message: Replication) {
+        self.cx.send(to, Message::Replication(message));
+    }
+
     /// What names its log: the first node of its shard, or itself if each replica has its own.
     pub(super) fn log(&self) -> NodeId {
         if self.declared.is_leaderless() { self.cx.me() } else { self.node(0) }
@@ -284,16 +288,9 @@ impl Handler<'_, '_, '_> {
             let after = if are_due { last - missing } else { backup.sent };
             let entries = log.range(kept - missing as usize..kept).cloned().collect();
             backup.sent = after + missing;
-            self.cx.send(
-                backup.node,
-                Message::Replication(Replication::Entries {
-                    term: *self.term,
-                    after,
-                    entries,
-                    relayed,
-                    observed,
-                }),
-            );
+            let message =
+                Replication::Entries { term: *self.term, after, entries, relayed, observed };
+            self.cx.send(backup.node, Message::Replication(message));
         }
     }
 
@@ -317,11 +314,9 @@ impl Handler<'_, '_, '_> {
             }
             Replication::PreVote(_) if is_current => return self.on_pre_vote(from),
             Replication::Vote(_) if is_current => return self.on_vote(from),
-            Replication::RequestVote { has, .. }
-                if is_current && has >= (self.data.term, self.data.last.index()) =>
-            {
+            Replication::RequestVote { has, .. } if is_current && has >= self.data.progress() => {
                 self.wait_for_primary();
-                return self.cx.send(from, Message::Replication(Replication::Vote(term)));
+                return self.send(from, Replication::Vote(term));
             }
             Replication::Progress { .. }
             | Replication::Vote(_)
@@ -357,10 +352,7 @@ impl Handler<'_, '_, '_> {
             self.wait_for_primary();
         }
         let index = (self.data.term == *self.term).then(|| self.data.last.index());
-        self.cx.send(
-            to,
-            Message::Replication(Replication::Progress { term: *self.term, index, has_gap }),
-        );
+        self.send(to, Replication::Progress { term: *self.term, index, has_gap });
     }
 
     /// Applies entries in order. Returns whether some before them are missing.
@@ -401,10 +393,7 @@ impl Handler<'_, '_, '_> {
                 && index.is_some_and(|index| (1..backup.matched).contains(&index)) => {}
             None => {
                 (backup.sent, backup.repeat) = (last, now + REPEAT.1);
-                self.cx.send(
-                    from,
-                    Message::Replication(Replication::Snapshot(Arc::new(self.data.clone()))),
-                );
+                self.send(from, Replication::Snapshot(Arc::new(self.data.clone())));
             }
         }
         self.trim();

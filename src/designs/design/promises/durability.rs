@@ -148,10 +148,9 @@ impl History {
 
 /// The log that news are about.
 pub fn log_of(news: &Observation) -> Option<NodeId> {
-    if let Observation::Committed { log, .. } | Observation::Promoted { log, .. } = news {
-        Some(*log)
-    } else {
-        None
+    match news {
+        Observation::Committed { log, .. } | Observation::Promoted { log, .. } => Some(*log),
+        _ => None,
     }
 }
 

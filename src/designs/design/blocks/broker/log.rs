@@ -143,10 +143,9 @@ impl Group {
     }
 
     fn batch(&self, partition: u16) -> Option<Batch> {
-        if let State::Out(batch) = self.partitions.get(usize::from(partition))?.state {
-            Some(batch)
-        } else {
-            None
+        match self.partitions.get(usize::from(partition))?.state {
+            State::Out(batch) => Some(batch),
+            State::Idle | State::BackingOff => None,
         }
     }
 

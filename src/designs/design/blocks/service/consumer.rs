@@ -227,12 +227,8 @@ impl<'b> Handler<'_, 'b, '_> {
         let origin = event.origin.then(consumer.subscription.into());
         let is_handler =
             |other: model::Consumer| (other.poller, other.event) == (operation, event.topic);
-        let handler = self
-            .cx
-            .block
-            .operations
-            .iter()
-            .position(|other| other.consumer.is_some_and(is_handler));
+        let mut operations = self.cx.block.operations.iter();
+        let handler = operations.position(|other| other.consumer.is_some_and(is_handler));
         let handler = handler.map_or(operation, |index| index as u8);
         let mut task = Task::new(handler, origin, Client::Consumer(serial), self.cx);
         task.value = event.value;

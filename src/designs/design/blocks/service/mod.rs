@@ -188,11 +188,9 @@ impl Handler<'_, '_, '_> {
     fn on_timer(&mut self, timer: Timer) {
         match self.it.runner.on_timer(timer, self.cx) {
             Some(Timer::Ping(handle)) => {
-                self.it
-                    .pings
-                    .remove(handle)
-                    .into_iter()
-                    .for_each(|it| self.cx.respond(it, Ok(Reply::default())));
+                if let Some(caller) = self.it.pings.remove(handle) {
+                    self.cx.respond(caller, Ok(Reply::default()));
+                }
             }
             Some(Timer::Poll(operation)) => self.poll_again(operation),
             Some(Timer::Heartbeat) => self.send_heartbeats(),
@@ -321,11 +319,9 @@ impl Handler<'_, '_, '_> {
         let (index, cx) = (task.operation, &mut *self.cx);
         let operation = &cx.block.operations[usize::from(index)];
         task.origin.trace = task.origin.trace.open(cx.kernel, &operation.name);
-        task.origin.fence = self
-            .it
-            .token
-            .map(|token| Fence { of: (cx.block_id(), 0), token })
-            .or(task.origin.fence);
+        if let Some(token) = self.it.token {
+            task.origin.fence = Some(Fence { of: (cx.block_id(), 0), token });
+        }
         let concurrent = &mut self.it.concurrent[usize::from(index)];
         *concurrent += 1;
         let admission = match operation.concurrency {
@@ -402,12 +398,8 @@ impl Handler<'_, '_, '_> {
         }
         let is_sheddable = self.declared.threads.order == model::Order::Priority
             && self.cx.model.is_sheddable(task.origin.request);
-        match self.it.threads.offer(
-            handle,
-            is_sheddable,
-            &mut self.cx.meters.own.usage,
-            self.cx.now,
-        ) {
+        let usage = &mut self.cx.meters.own.usage;
+        match self.it.threads.offer(handle, is_sheddable, usage, self.cx.now) {
             Offer::Started(worker) => self.start(handle, worker),
             Offer::Queued => self.cx.trace_activity(handle, Activity::Queued(Pool::Workers)),
             Offer::Full => self.it.ending.push((handle, Err(Reason::QueueFull.into()))),
@@ -416,12 +408,9 @@ impl Handler<'_, '_, '_> {
 
     fn start(&mut self, handle: Handle, worker: u16) {
         self.cx.trace_took(handle, Pool::Workers, worker);
-        self.it
-            .runner
-            .tasks
-            .get_mut(handle)
-            .into_iter()
-            .for_each(|task| task.worker = Some(worker));
+        if let Some(task) = self.it.runner.tasks.get_mut(handle) {
+            task.worker = Some(worker);
+        }
         self.it.runner.start(handle, self.cx);
     }
 
@@ -431,13 +420,9 @@ impl Handler<'_, '_, '_> {
             return;
         };
         self.release_key(handle, result);
+        let declared = &self.declared.reliability;
         let strikes = result.is_ok()
-            && self.it.runner.faults.strikes(
-                &self.declared.reliability,
-                operation,
-                Fails::After,
-                self.cx,
-            );
+            && self.it.runner.faults.strikes(declared, operation, Fails::After, self.cx);
         self.end(handle, if strikes { Err(Reason::Error.into()) } else { result });
     }
 
@@ -463,12 +448,8 @@ impl Handler<'_, '_, '_> {
         match self.declared.key_store {
             Some(edge) => self.tell_keys(Owner::Nobody, edge, origin, KeyQuery::Finish(kept)),
             None => {
-                let grants = self.kept.keys.finish(
-                    origin.idempotency_key(),
-                    self.cx.me(),
-                    kept,
-                    self.cx.now,
-                );
+                let key = origin.idempotency_key();
+                let grants = self.kept.keys.finish(key, self.cx.me(), kept, self.cx.now);
                 self.on_grants(grants);
             }
         }

@@ -261,11 +261,8 @@ impl Handler<'_, '_, '_> {
 
     fn scaling(&self) -> Option<&Scaling> {
         let (edge, _) = self.declared.autoscaler?;
-        if let Kind::Autoscaler(_, scaling) = &self.cx.callee(edge).kind {
-            Some(scaling)
-        } else {
-            None
-        }
+        let Kind::Autoscaler(_, scaling) = &self.cx.callee(edge).kind else { return None };
+        Some(scaling)
     }
 
     fn watched_signal(&self) -> Option<Signal> {

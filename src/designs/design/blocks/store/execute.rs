@@ -219,11 +219,8 @@ impl Handler<'_, '_, '_> {
     fn check_fence(&self, fence: Option<Fence>) -> Result<(), Reason> {
         let is_stale =
             |it: Fence| self.data.fences.get(&it.of).is_some_and(|highest| it.token < *highest);
-        if self.declared.has_fencing && fence.is_some_and(is_stale) {
-            Err(Reason::Fenced)
-        } else {
-            Ok(())
-        }
+        let is_fenced = self.declared.has_fencing && fence.is_some_and(is_stale);
+        if is_fenced { Err(Reason::Fenced) } else { Ok(()) }
     }
 }
 

@@ -281,11 +281,9 @@ impl Handler<'_, '_, '_> {
     fn on_timer(&mut self, timer: Timer) {
         match self.it.calls.on_timer(timer, self.cx) {
             Some(Timer::Work(handle)) => {
-                self.it
-                    .sessions
-                    .get_mut(handle)
-                    .into_iter()
-                    .for_each(|it| it.stage = Stage::Executing);
+                if let Some(session) = self.it.sessions.get_mut(handle) {
+                    session.stage = Stage::Executing;
+                }
                 self.it.ready.push_back(handle);
             }
             Some(Timer::Lock(handle)) => {
@@ -352,7 +350,6 @@ impl Handler<'_, '_, '_> {
         let only_reads = matches!(statement.verb, Verb::Read { .. } | Verb::Scan { .. })
             && statement.transaction.is_none();
         origin.trace = origin.trace.open(self.cx.kernel, statement.verb.name());
-        let (worker, stage, is_blocked, gathering) = (None, Stage::Queued, false, None);
         let session = Session {
             caller,
             edge,
@@ -360,11 +357,11 @@ impl Handler<'_, '_, '_> {
             statement,
             since: now,
             deadline,
-            worker,
-            stage,
-            is_blocked,
+            worker: None,
+            stage: Stage::Queued,
+            is_blocked: false,
             has_locks: false,
-            gathering,
+            gathering: None,
         };
         let (operation, membership) = (session.operation(), session.statement.transaction);
         let (key, name) = (session.statement.key, session.statement.verb.name());
@@ -402,12 +399,8 @@ impl Handler<'_, '_, '_> {
 
         let is_sheddable = self.declared.capacity.order == Order::Priority
             && self.cx.model.is_sheddable(session.origin.request);
-        match self.it.workers.offer(
-            handle,
-            is_sheddable,
-            &mut self.cx.meters.own.usage,
-            self.cx.now,
-        ) {
+        let usage = &mut self.cx.meters.own.usage;
+        match self.it.workers.offer(handle, is_sheddable, usage, self.cx.now) {
             Offer::Started(worker) => self.connect(handle, worker),
             Offer::Queued => {
                 self.cx.trace_activity(handle, Activity::Queued(Pool::Workers));
@@ -514,10 +507,11 @@ impl Handler<'_, '_, '_> {
             self.cx.observe(Observation::Fenced);
         }
         self.end(handle, Err(reason.into()));
-        transaction
-            .filter(|_| reason != Reason::Duplicate)
-            .into_iter()
-            .for_each(|id| self.roll_back(id));
+        if let Some(id) = transaction
+            && reason != Reason::Duplicate
+        {
+            self.roll_back(id);
+        }
     }
 
     fn end(&mut self, handle: Handle, result: Outcome) {

@@ -63,13 +63,9 @@ impl Handler<'_, '_, '_> {
             self.data.outbox.iter().take_while(|it| it.0 <= durable && it.1 == edge).take(BATCH);
         let batch: Arc<[Event]> = batch.map(|it| it.2).collect();
         self.it.publishing = batch.len();
-        let mut out = Outgoing::reliable(
-            Owner::Outbox,
-            edge,
-            self.broker(edge),
-            first.origin,
-            Body::Publish(batch),
-        );
+        let body = Body::Publish(batch);
+        let mut out =
+            Outgoing::reliable(Owner::Outbox, edge, self.broker(edge), first.origin, body);
         let policy = self.cx.policy(edge);
         if policy.states_retries && policy.retries > 0 {
             out.persistence = Persistence::Policy;
@@ -85,20 +81,13 @@ impl Handler<'_, '_, '_> {
         }
         self.append(Entry::Truncate);
         self.cx.observe_log(Observation::Truncated);
-        for &(edge, subscription) in self
-            .declared
-            .projections
-            .iter()
-            .filter(|_| self.cx.index() < self.declared.replicas)
-            .collect::<Vec<_>>()
-        {
-            let out = Outgoing::reliable(
-                Owner::Nobody,
-                edge,
-                self.broker(edge),
-                Origin::default(),
-                Body::Rewind(subscription),
-            );
+        // The first shard asks for all.
+        if self.cx.index() >= self.declared.replicas {
+            return;
+        }
+        for &(edge, subscription) in &self.declared.projections {
+            let (broker, body) = (self.broker(edge), Body::Rewind(subscription));
+            let out = Outgoing::reliable(Owner::Nobody, edge, broker, Origin::default(), body);
             self.it.calls.start(out, self.cx);
         }
     }

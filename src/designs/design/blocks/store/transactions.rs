@@ -193,11 +193,9 @@ impl Handler<'_, '_, '_> {
             return Ok(());
         }
         // A transaction that has begun again after a crash or a failover lacks its earlier statements.
-        let transaction = self
-            .it
-            .transactions
-            .get_mut(&id)
-            .filter(|it| it.statements.len() == usize::from(statements));
+        let transaction = self.it.transactions.get_mut(&id);
+        let transaction =
+            transaction.filter(|open| open.statements.len() == usize::from(statements));
         let mut commit = std::mem::take(&mut transaction.ok_or(Reason::RolledBack)?.commit);
         if !commit.writes.is_empty() {
             self.seal(&mut commit, session, key)?;
@@ -209,12 +207,9 @@ impl Handler<'_, '_, '_> {
         if participants.is_some() {
             self.it.connections.release(Holder::Transaction(id));
             self.append(Entry::Prepare(id, Arc::new(commit)));
-            self.it
-                .transactions
-                .remove(&id)
-                .and_then(|it| it.worker)
-                .into_iter()
-                .for_each(|it| self.disconnect(it));
+            if let Some(worker) = self.it.transactions.remove(&id).and_then(|open| open.worker) {
+                self.disconnect(worker);
+            }
             return Ok(());
         }
         if !commit.writes.is_empty() {

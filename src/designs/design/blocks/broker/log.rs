@@ -19,7 +19,7 @@ use crate::model::{Commit, EdgeId, Membership, PollTimeoutBy, Polling};
 use crate::runtime::failure::Reason;
 use crate::runtime::timers::Timer;
 
-#[derive(Clone, Debug, Hash)]
+#[derive(Clone, Debug, Default, Hash)]
 pub struct Group {
     members: BTreeMap<NodeId, Member>,
     partitions: Vec<Partition>,
@@ -78,16 +78,7 @@ struct Batch {
 
 impl Group {
     pub fn new(partitions: u16) -> Group {
-        let partitions = vec![Partition::default(); partitions.into()];
-        let (members, awaited) = Default::default();
-        Group {
-            members,
-            awaited,
-            partitions,
-            is_rebalancing: false,
-            awaits_polls: false,
-            rebalances: 0,
-        }
+        Group { partitions: vec![Partition::default(); partitions.into()], ..Group::default() }
     }
 
     /// The number of events in the batches that are out, given the offset of each partition.

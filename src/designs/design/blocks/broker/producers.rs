@@ -7,7 +7,7 @@ use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::telemetry::{Activity, Effect};
 
-use super::topics::{Change, Staged, Version, partition_of};
+use super::topics::{Change, Staged, Version};
 use super::{Handler, News};
 use crate::model::{Fails, Overflow, Reliability};
 use crate::runtime::failure::Reason;
@@ -168,7 +168,7 @@ impl Handler<'_, '_, '_> {
             self.observe(&staged);
             self.broker.role.append(Change::Published, self.disk, self.declared);
 
-            let partition = partition_of(&staged.event, self.declared);
+            let partition = self.declared.partition_of(staged.event.origin.key);
             for subscription in self.declared.groups_of(staged.event.topic) {
                 self.tell(subscription, News::Published(partition));
             }

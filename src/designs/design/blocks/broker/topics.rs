@@ -139,7 +139,8 @@ impl Topics {
             // A topic stores an event once, however many groups read it.
             if subscription.index == 0 {
                 let stored = Stored { event, published: accepted };
-                self.topics[subscription.topic].publish(partition_of(&event, declared), stored);
+                let partition = declared.partition_of(event.origin.key);
+                self.topics[subscription.topic].publish(partition, stored);
             }
             self.groups[id].lag += 1;
         }
@@ -281,8 +282,4 @@ pub fn of(subscription: &model::Subscription, partition: u16) -> Subscription {
 
 pub fn offset_of(topic: &Topic<Stored>, read: Subscription) -> u32 {
     topic.progress().get(&read).map_or(0, |progress| progress.offset)
-}
-
-pub fn partition_of(event: &Event, declared: &model::Broker) -> u16 {
-    declared.partition_of(event.origin.key)
 }

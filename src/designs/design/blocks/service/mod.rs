@@ -93,7 +93,7 @@ impl Service {
         let mut handler = Handler { it: &mut service, declared, kept, cx };
         handler.boot(is_first);
         handler.settle();
-        cx.trace_change(Change::Process(service.process.phase()));
+        cx.trace_change(Change::Process(service.process.phase));
         service
     }
 
@@ -104,7 +104,7 @@ impl Service {
         kept: &mut Kept,
         cx: &mut Context,
     ) {
-        let phase = self.process.phase();
+        let phase = self.process.phase;
         let mut handler = Handler { it: self, declared, kept, cx };
         match event {
             Event::Message(from, Message::Request(request)) => handler.receive(from, request),
@@ -118,8 +118,8 @@ impl Service {
             Event::Crash => handler.die(Death::Crashed),
         }
         handler.settle();
-        if self.process.phase() != phase {
-            cx.trace_change(Change::Process(self.process.phase()));
+        if self.process.phase != phase {
+            cx.trace_change(Change::Process(self.process.phase));
         }
     }
 
@@ -157,7 +157,7 @@ impl Service {
     }
 
     pub fn status(&self, block: &Block, status: &mut NodeStatus) {
-        status.phase = self.process.phase();
+        status.phase = self.process.phase;
         status.leads = self.token.is_some();
         self.runner.faults.report(block, status);
     }

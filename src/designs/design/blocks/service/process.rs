@@ -58,10 +58,6 @@ impl Process {
         self.phase == Phase::Crashed && self.supervisor.has_given_up
     }
 
-    pub fn phase(&self) -> Phase {
-        self.phase
-    }
-
     pub fn view(&self, view: &mut NodeView) {
         self.deploy.view(view);
         match self.phase {

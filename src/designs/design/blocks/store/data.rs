@@ -10,7 +10,7 @@ use kernel::time::Time;
 use crate::model::{BlockId, EdgeId, FactId, Key, Unfinished};
 use crate::runtime::keys::Keys;
 use crate::runtime::message::{Event, Reply, Status, Subject};
-use crate::runtime::statement::{Commit, TransactionId, Version};
+use crate::runtime::statement::{Commit, RowWrite, TransactionId, Version};
 
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Data {
@@ -101,6 +101,13 @@ pub struct Row {
     pub exists: bool,
 }
 
+impl Row {
+    /// The row that a write leaves.
+    pub fn after(write: &RowWrite, version: Version, writer: u32) -> Row {
+        Row { value: write.after, version, writer, exists: !write.is_deleted }
+    }
+}
+
 /// An entry of the log.
 #[derive(Clone, Debug, Hash)]
 pub enum Entry {
@@ -165,15 +172,7 @@ impl Data {
     fn commit(&mut self, commit: Arc<Commit>, is_watched: bool, now: Time) {
         let version = commit.timestamp.unwrap_or(self.last);
         for write in &commit.writes {
-            self.merge(
-                write.key,
-                Row {
-                    value: write.after,
-                    version,
-                    writer: commit.request,
-                    exists: !write.is_deleted,
-                },
-            );
+            self.merge(write.key, Row::after(write, version, commit.request));
             self.sum = self.sum.wrapping_add(write.after.wrapping_sub(write.before));
         }
         if let Some((subject, value)) = commit.subject.0 {

@@ -47,13 +47,7 @@ impl Handler<'_, '_, '_> {
         let version = Version((self.cx.kernel.now().0 + 1) << 8 | u64::from(me));
         let written = commit.as_mut().and_then(|commit| {
             commit.timestamp = Some(version);
-            let write = commit.writes.first()?;
-            Some(Row {
-                value: write.after,
-                version,
-                writer: commit.request,
-                exists: !write.is_deleted,
-            })
+            Some(Row::after(commit.writes.first()?, version, commit.request))
         });
         written.into_iter().for_each(|row| self.data.merge(key, row));
         for peer in self.peers() {

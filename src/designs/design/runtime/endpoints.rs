@@ -150,11 +150,8 @@ impl Endpoints {
         }
         let panics = policy.panic.is_some_and(|threshold| {
             let is_healthy = |index: &&u16| self.all[usize::from(**index)].is_healthy(now);
-            is_below(
-                self.candidates.iter().filter(is_healthy).count(),
-                self.candidates.len(),
-                threshold,
-            )
+            let healthy = self.candidates.iter().filter(is_healthy).count();
+            is_below(healthy, self.candidates.len(), threshold)
         });
         if (policy.reconnect.is_some() || !excluded.is_empty())
             && !self.prefer(|index, endpoint| {

@@ -38,10 +38,8 @@ impl Calls {
                 Offer::Queued => {
                     call.phase = Phase::Pooling;
                     cx.trace_activity(handle, Activity::Queued(cx.connections(call.out.edge)));
-                    return cx.add_timer(
-                        Timer::Pool(handle),
-                        timeout.min(call.out.deadline.since(cx.now)),
-                    );
+                    let left = call.out.deadline.since(cx.now);
+                    return cx.add_timer(Timer::Pool(handle), timeout.min(left));
                 }
                 Offer::Full => return self.settle(handle, Err(Reason::PoolTimeout.into()), cx),
             }
@@ -151,13 +149,8 @@ impl Calls {
                 if !edge.policy.has_discovery && !is_ready && is_wanted.0 {
                     return None;
                 }
-                self.clients[edge.slot].endpoints.announced(
-                    sender.index_of(from),
-                    is_ready,
-                    since,
-                    &edge.policy,
-                    cx.now,
-                );
+                let endpoints = &mut self.clients[edge.slot].endpoints;
+                endpoints.announced(sender.index_of(from), is_ready, since, &edge.policy, cx.now);
             }
             Message::Promoted(term) => {
                 self.clients[edge()?.slot].endpoints.promoted(sender.index_of(from), term, sender)
@@ -243,11 +236,8 @@ impl Calls {
                     Phase::Pooling => Reason::PoolTimeout,
                     _ => Reason::Timeout,
                 };
-                self.settle(
-                    handle,
-                    Err(Failure { in_doubt: call.phase == Phase::Sent, ..reason.into() }),
-                    cx,
-                );
+                let in_doubt = call.phase == Phase::Sent;
+                self.settle(handle, Err(Failure { in_doubt, ..reason.into() }), cx);
             }
             Timer::Retry(handle) => {
                 self.open.get_mut(handle)?.phase = Phase::Idle;
@@ -277,10 +267,9 @@ impl Calls {
             }
             Phase::Pooling => {
                 cx.cancel_timer(Timer::Pool(handle));
-                client
-                    .pool
-                    .iter_mut()
-                    .for_each(|it| it.withdraw(handle, &mut cx.meters.edges[slot].usage, now));
+                if let Some(pool) = &mut client.pool {
+                    pool.withdraw(handle, &mut cx.meters.edges[slot].usage, now);
+                }
             }
         }
         if let (Owner::HealthCheck, Aim::Node(index)) = (call.out.owner, call.out.aim) {

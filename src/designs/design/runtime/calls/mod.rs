@@ -334,12 +334,8 @@ impl Calls {
     }
 
     fn end(&mut self, handle: Handle, result: Outcome, cx: &mut Context) {
-        let Some(Call {
-            out: Outgoing { owner, edge, .. }, began, connection, is_retrying, ..
-        }) = self.open.remove(handle)
-        else {
-            return;
-        };
+        let Some(call) = self.open.remove(handle) else { return };
+        let Call { out: Outgoing { owner, edge, .. }, began, connection, is_retrying, .. } = call;
         let slot = cx.model.edge(edge).slot;
         self.clients[slot].open -= 1;
         self.clients[slot].retrying -= u32::from(is_retrying);
@@ -374,12 +370,8 @@ impl Calls {
 
     /// Shows the circuit breakers that are not closed, the pools that calls wait for, and the unhealthy replicas.
     pub fn view(&self, model: &Model, block: &Block, now: Time, view: &mut NodeView) {
-        let clients = || {
-            self.clients
-                .iter()
-                .zip(&block.edges)
-                .map(|(it, edge)| (it, &model.block(model.edge(*edge).to).name))
-        };
+        let callee = |edge: &EdgeId| &model.block(model.edge(*edge).to).name;
+        let clients = || self.clients.iter().zip(block.edges.iter().map(callee));
         for (_, name) in clients().filter(|(client, _)| client.has_open_breaker()) {
             view.badge("open", format_args!("its circuit breaker for {name} is open"));
         }
@@ -389,10 +381,8 @@ impl Calls {
                 .map(|(it, name)| format!("{name}: {}", count(it)))
                 .collect()
         };
-        view.list(
-            "waiting for a connection",
-            counts(&|it| it.pool.as_ref().map_or(0, |it| it.waiting() as usize)),
-        );
+        let waiting = |it: &Client| it.pool.as_ref().map_or(0, |pool| pool.waiting() as usize);
+        view.list("waiting for a connection", counts(&waiting));
         view.list("unhealthy replicas", counts(&|it| it.endpoints.unhealthy(now)));
     }
 

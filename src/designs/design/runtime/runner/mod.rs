@@ -118,10 +118,9 @@ impl Journal {
 impl Runner {
     /// A runner that has nothing to do.
     pub fn new(cx: &mut Context) -> Runner {
-        let cores = if let Kind::Service(service) = &cx.block.kind {
-            service.cores
-        } else {
-            Capacity::UNLIMITED
+        let cores = match &cx.block.kind {
+            Kind::Service(service) => service.cores,
+            _ => Capacity::UNLIMITED,
         };
         let (tasks, faults, ready, events, active, facts) = Default::default();
         let cores = Workers::new(cores, core_usage(cx.block, cx.meters), cx.now);
@@ -306,12 +305,8 @@ impl Runner {
                     task.phase = Phase::Working(None);
                     let is_sheddable =
                         self.cores.is_limited() && cx.model.is_sheddable(task.origin.request);
-                    return match self.cores.offer(
-                        handle,
-                        is_sheddable,
-                        core_usage(cx.block, cx.meters),
-                        cx.now,
-                    ) {
+                    let usage = core_usage(cx.block, cx.meters);
+                    return match self.cores.offer(handle, is_sheddable, usage, cx.now) {
                         Offer::Started(core) => self.work(handle, core, cx),
                         Offer::Queued => cx.trace_activity(handle, Activity::Queued(Pool::Cores)),
                         Offer::Full => self.fail(handle, Reason::QueueFull.into(), None, cx),
@@ -332,27 +327,17 @@ impl Runner {
                     task.assign(*variable, task.evaluate(value))
                 }
                 Instruction::Result(value) => task.response.value = task.evaluate(value),
-                Instruction::Fact(fact, amount) => {
-                    let (amount, Origin { request, key, order, .. }) =
-                        (task.evaluate(amount), task.acting());
+                &Instruction::Fact(fact, ref amount) => {
+                    let amount = task.evaluate(amount);
+                    let Origin { request, key, order, .. } = task.acting();
                     if !task.origin.is_probe() {
-                        let sum = self.facts.entry(*fact).or_default();
+                        let sum = self.facts.entry(fact).or_default();
                         *sum = sum.saturating_add(amount);
-                        cx.trace_fact(request, Some(handle), *fact, amount);
+                        cx.trace_fact(request, Some(handle), fact, amount);
                         let by = task.origin_of(0).idempotency_key();
                         let is_effect = amount != 0 && !is_repeatable(task, cx);
-                        cx.deeds.extend(is_effect.then_some(Deed::Fact {
-                            fact: *fact,
-                            amount,
-                            by,
-                        }));
-                        cx.observe(Observation::Fact(Fact {
-                            fact: *fact,
-                            amount,
-                            request,
-                            key,
-                            order,
-                        }));
+                        cx.deeds.extend(is_effect.then_some(Deed::Fact { fact, amount, by }));
+                        cx.observe(Observation::Fact(Fact { fact, amount, request, key, order }));
                     }
                 }
                 Instruction::Unless(condition, to) => {
@@ -422,15 +407,11 @@ impl Runner {
         };
         let mut time = self.faults.latency(Some(task.operation)).unwrap_or(*delay).draw(cx.rng());
         if let Kind::Service(service) = &cx.block.kind {
-            time = time
-                + Duration(
-                    (time * (present * u64::from(service.slowdown.0))).0 / u64::from(Ppm::ONE.0),
-                );
+            let slowdown = present * u64::from(service.slowdown.0);
+            time = time + Duration((time * slowdown).0 / u64::from(Ppm::ONE.0));
             if let Some(warmup) = service.warmup {
-                time = time
-                    + Duration(
-                        (time * (self.cold_until.since(cx.now).0 * (COLD - 1))).0 / warmup.0,
-                    );
+                let coldness = self.cold_until.since(cx.now).0 * (COLD - 1);
+                time = time + Duration((time * coldness).0 / warmup.0);
             }
         }
         task.phase = Phase::Working(Some(core));
@@ -498,10 +479,9 @@ impl Runner {
     /// Runs the next compensation, the last step's first. After all, the task continues in `else`, or fails.
     fn undo(&mut self, handle: Handle, failure: Failure, journal: &mut Journal, cx: &mut Context) {
         let Some(task) = self.tasks.get_mut(handle) else { return };
-        let handler = if let Some(Frame::Try(to, kept)) = task.frames.last() {
-            Some((*to, *kept))
-        } else {
-            None
+        let handler = match task.frames.last() {
+            Some(Frame::Try(to, kept)) => Some((*to, *kept)),
+            _ => None,
         };
         let is_saga = task.declared(cx).is_saga;
         let note = |cx: &mut Context, from: SagaState, to: SagaState| {

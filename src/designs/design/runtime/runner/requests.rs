@@ -58,14 +58,8 @@ impl Runner {
     ) {
         let Some(task) = self.tasks.get_mut(handle) else { return };
         (task.phase, task.step) = (Phase::Acquiring, Step { outstanding: 1, ..Step::default() });
-        let out = lease_call(
-            task,
-            Owner::Task(handle, 0),
-            edge,
-            task.key(key),
-            Verb::Acquire(length),
-            cx,
-        );
+        let (owner, key) = (Owner::Task(handle, 0), task.key(key));
+        let out = lease_call(task, owner, edge, key, Verb::Acquire(length), cx);
         self.calls.start(out, cx);
     }
 
@@ -98,14 +92,8 @@ impl Runner {
             match (result, task.instruction(cx)) {
                 (Err(failure), _) => _ = task.step.failure.get_or_insert((failure, edge)),
                 (Ok(reply), Some(Instruction::Call(call))) if task.phase == Phase::Calling => {
-                    take(
-                        task,
-                        handle,
-                        &call.requests[usize::from(nth)],
-                        reply,
-                        &mut self.calls,
-                        cx,
-                    );
+                    let request = &call.requests[usize::from(nth)];
+                    take(task, handle, request, reply, &mut self.calls, cx);
                 }
                 (Ok(reply), _) => (task.step.reply, task.step.has_success) = (reply, true),
             }
@@ -390,6 +378,8 @@ fn outgoing(task: &Task, owner: Owner, request: &Request, nth: u8, cx: &Context)
             // The event of a write is about the row.
             let about_row =
                 |event: Event| Event { origin: Origin { key, ..event.origin }, ..event };
+            let fact = write.fact.as_ref().filter(|_| !origin.is_probe());
+            let events = write.events.iter();
             let write = Write {
                 change: match write.verb {
                     tree::Verb::Write => Change::Set(value),
@@ -403,15 +393,9 @@ fn outgoing(task: &Task, owner: Owner, request: &Request, nth: u8, cx: &Context)
                         .any(|(_, operand)| matches!(operand, Operand::Variable(_))),
                 ),
                 if_unchanged: write.if_unchanged,
-                fact: write
-                    .fact
-                    .as_ref()
-                    .filter(|_| !origin.is_probe())
-                    .map(|(fact, it)| (*fact, task.evaluate(it))),
+                fact: fact.map(|(fact, it)| (*fact, task.evaluate(it))),
                 subject: Unhashed(write.is_swept.then(|| task.subject())),
-                events: write
-                    .events
-                    .iter()
+                events: events
                     .map(|(edge, topic, it)| (*edge, about_row(event(*topic, it))))
                     .collect(),
             };

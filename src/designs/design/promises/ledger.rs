@@ -25,11 +25,8 @@ pub struct Ledger {
 
 impl Ledger {
     pub fn get(&self, request: u32) -> i64 {
-        match self
-            .pages
-            .get(&(request / PAGE as u32))
-            .map_or(0, |page| page[request as usize % PAGE])
-        {
+        let page = self.pages.get(&(request / PAGE as u32));
+        match page.map_or(0, |page| page[request as usize % PAGE]) {
             0 => 0,
             u8::MAX => self.others.get(&request).copied().unwrap_or(0),
             index => self.palette[usize::from(index - 1)],

@@ -43,11 +43,8 @@ impl Checks for Level {
         match *self {
             // A queue that stays empty reports nothing, so its promise is exercised by the first request.
             Level::Count(block, _) if !*at.is_exercised => {
-                *at.is_exercised = at
-                    .model
-                    .block(block)
-                    .ids()
-                    .any(|node| at.cluster.disk(node).meters.0.own.requests > 0);
+                let has_requests = |node| at.cluster.disk(node).meters.0.own.requests > 0;
+                *at.is_exercised = at.model.block(block).ids().any(has_requests);
             }
             Level::Age(_, bound, Some(due))
                 if at.cluster.is_deadline() && due <= at.cluster.now =>

@@ -393,14 +393,10 @@ impl Audit {
                 }
                 Observation::Committed { commit, .. } => {
                     let (request, key, order) = (commit.request, commit.key, commit.order);
-                    let facts = commit.facts.iter().map(|&(fact, amount)| Fact {
-                        fact,
-                        amount,
-                        request,
-                        key,
-                        order,
-                    });
-                    self.news.extend(facts.map(Observation::Fact));
+                    for &(fact, amount) in &commit.facts {
+                        let fact = Fact { fact, amount, request, key, order };
+                        self.news.push(Observation::Fact(fact));
+                    }
                 }
                 _ => {}
             }
@@ -443,11 +439,8 @@ impl Audit {
 
     #[inline(never)]
     fn doubt(&self, index: usize, model: &Model, cluster: &Cluster<Design>) -> Option<String> {
-        if let Monitor::Objective(it) = &self.monitors.get(index)?.monitor {
-            it.doubt(model, cluster)
-        } else {
-            None
-        }
+        let Monitor::Objective(it) = &self.monitors.get(index)?.monitor else { return None };
+        it.doubt(model, cluster)
     }
 
     #[inline(never)]

@@ -93,26 +93,17 @@ impl ErrorBudget {
             while let Some((_, old)) =
                 self.steps.pop_front_if(|(number, _)| *number + STEPS <= step)
             {
-                self.all = Tally {
-                    requests: self.all.requests - old.requests,
-                    misses: self.all.misses - old.misses,
-                };
+                self.all.requests -= old.requests;
+                self.all.misses -= old.misses;
             }
             if self.steps.back().is_none_or(|it| it.0 != step) {
                 self.steps.push_back((step, Tally::default()));
             }
         }
-        for tally in self
-            .steps
-            .back_mut()
-            .map(|it| &mut it.1)
-            .into_iter()
-            .chain([&mut self.all, &mut self.stretch])
-        {
-            *tally = Tally {
-                requests: tally.requests + added.requests,
-                misses: tally.misses + added.misses,
-            };
+        let step = self.steps.back_mut().map(|(_, tally)| tally);
+        for tally in step.into_iter().chain([&mut self.all, &mut self.stretch]) {
+            tally.requests += added.requests;
+            tally.misses += added.misses;
         }
     }
 

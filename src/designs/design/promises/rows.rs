@@ -89,10 +89,8 @@ impl Checks for Writes {
             }
             Rule::Bound(comparison, bound) => {
                 *at.is_exercised |= !commit.writes.is_empty();
-                let beyond = commit
-                    .writes
-                    .iter()
-                    .find(|it| !it.is_deleted && !model::compare(it.after, comparison, bound));
+                let mut present = commit.writes.iter().filter(|it| !it.is_deleted);
+                let beyond = present.find(|it| !model::compare(it.after, comparison, bound));
                 at.cluster.violation_if(beyond, |it| {
                     at.damage(damage::OUT_OF_BOUNDS);
                     at.blame_request(request);
@@ -253,10 +251,9 @@ impl Checks for Sum {
 
     fn conclude(&mut self, at: &mut Occasion) -> Verdict {
         self.deadlines.check(at, |missed| {
-            let (request, within) =
-                (missed.subject, exact_duration(self.within.unwrap_or_default()));
-            let (sum, node) =
-                (self.unbalanced.get(&request).unwrap_or(&0), at.cluster.name(missed.node));
+            let (request, node) = (missed.subject, at.cluster.name(missed.node));
+            let within = exact_duration(self.within.unwrap_or_default());
+            let sum = self.unbalanced.get(&request).unwrap_or(&0);
             format!(
                 "request {request} has changed the sum by {sum}, {within} after its write at {node}"
             )

@@ -103,6 +103,4 @@ pub struct Progress {
     pub stage: &'static str,
     /// The runs so far.
     pub runs: u64,
-    /// An estimate of the share that is done, in thousandths. It never falls.
-    pub permille: u32,
 }

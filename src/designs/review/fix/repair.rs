@@ -51,15 +51,13 @@ pub struct Repair {
     pub runs: u64,
     /// Those that ended over an error budget, by too little to tell.
     pub undecided: u64,
-    /// How many more nodes run without faults.
-    pub more_replicas: u64,
     /// What has to be true of the real system, as a sentence.
     pub assumption: Option<String>,
     /// Its lines of configuration for the design's products.
     pub real_settings: Vec<String>,
     promise: String,
     added_latency: Option<String>,
-    prices: Vec<String>,
+    resources: Vec<String>,
     warnings: Vec<String>,
     pub(super) range: Range,
     side_effects: SideEffects,
@@ -99,6 +97,8 @@ impl Repair {
             format!("a review of the edited design has a new finding: {}", prose::list(added))
         }));
 
+        let more_replicas = now.calm.replicas.saturating_sub(before.calm.replicas);
+        let replicas = (more_replicas > 0).then(|| count(more_replicas, "more replica"));
         Some(Repair {
             title: cure.words.clone(),
             story: stated(&cure.story),
@@ -112,12 +112,11 @@ impl Repair {
             faulty: now.faulty.clone(),
             runs: fresh.passed,
             undecided: fresh.undecided,
-            more_replicas: now.calm.replicas.saturating_sub(before.calm.replicas),
             assumption: stated(&cure.assumes),
             real_settings: size.real_settings.clone(),
             promise: broken.name.clone(),
             added_latency: added_latency(&now.calm, &before.calm),
-            prices: size.resources.clone(),
+            resources: replicas.into_iter().chain(size.resources.iter().cloned()).collect(),
             warnings,
             range: Range::default(),
             side_effects: side_effects.clone(),
@@ -143,14 +142,7 @@ impl Repair {
 
     /// The replicas, workers, connections and shards that it adds, a phrase each.
     pub fn resources(&self) -> Vec<String> {
-        let replicas = (self.more_replicas > 0).then(|| count(self.more_replicas, "more replica"));
-        replicas.into_iter().chain(self.prices.iter().cloned()).collect()
-    }
-
-    /// What users get with the faults, and the resources that it takes.
-    pub fn price(&self) -> String {
-        let figures = self.faulty.as_ref().unwrap_or(&self.calm).sentence();
-        [vec![figures], self.resources()].concat().join(" · ")
+        self.resources.clone()
     }
 
     /// What it makes worse: without the faults, with them, or under others.

@@ -81,7 +81,8 @@ pub struct Search {
     run_cost: u64,
     /// What its complete rounds have found.
     pub report: Report,
-    progress: Progress,
+    /// The runs of all trials that have ended, also in this round.
+    runs: u64,
 }
 
 impl Work for Search {
@@ -99,7 +100,7 @@ impl Work for Search {
     }
 
     fn accept(&mut self, id: usize, outcome: Outcome) -> Result<(), Infallible> {
-        self.progress.runs += outcome.runs;
+        self.runs += outcome.runs;
         self.outcomes[id] = Some(outcome);
         if self.outcomes.iter().all(Option::is_some) {
             take(&mut self.outcomes).into_iter().flatten().for_each(|outcome| self.learn(outcome));
@@ -142,7 +143,7 @@ impl Search {
             pauses_at_advice: false,
             run_cost: 1,
             report: Report::default(),
-            progress: Progress { stage: "", runs: 0, permille: 0 },
+            runs: 0,
         };
         search.report.asked = options.property.map(|property| search.property(property).1);
         search.advance();
@@ -183,7 +184,9 @@ impl Search {
 
     /// How far it is.
     pub fn progress(&self) -> Progress {
-        self.progress
+        let stage =
+            if self.report.is_complete { "done" } else { self.stage.words(self.goal().is_random) };
+        Progress { stage, runs: self.runs }
     }
 
     /// The scenario that gets the repair.
@@ -303,13 +306,8 @@ impl Search {
             Stage::Vary => self.next_cure(),
         }
 
-        let is_complete = self.outcomes.is_empty();
-        self.report.is_complete = is_complete;
-        self.report.is_cure_named |= is_complete;
-        self.progress.stage =
-            if is_complete { "done" } else { self.stage.words(self.goal().is_random) };
-        let steps = self.report.changes as u32 + 4 * self.report.repairs.len() as u32;
-        self.progress.permille = if is_complete { 1_000 } else { 1_000 * steps / (steps + 5) };
+        self.report.is_complete = self.outcomes.is_empty();
+        self.report.is_cure_named |= self.report.is_complete;
     }
 
     fn after_hunt(&mut self) {

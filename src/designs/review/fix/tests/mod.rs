@@ -47,9 +47,7 @@ fn broken(name: &str) -> Scenario {
 fn search(scenario: &Scenario, options: Options, backwards: bool) -> Report {
     let mut search = Search::new(scenario, options).expect("a design");
     while !search.is_done() {
-        let before = search.progress().permille;
         perform_round(&mut search, backwards);
-        assert!(search.progress().permille >= before);
     }
     let report = search.report;
     assert_eq!((&report.error, report.is_complete), (&None, true));

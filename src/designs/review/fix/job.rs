@@ -9,6 +9,7 @@ use super::price::Measurement;
 use super::range::Range;
 use super::side_effects::{Seeds, Version};
 use crate::faults::{Fault, Run, Survey};
+use crate::why::Shortfall;
 
 /// A job for the scenario with some edits.
 #[derive(Debug, Serialize, Deserialize)]
@@ -98,15 +99,6 @@ pub struct Failure {
     pub reason: String,
     /// When it was violated, or found to be stuck, in microseconds.
     pub at: u64,
-}
-
-/// Why the promise may break even with the right cure, so that it cannot show a cure to be wrong.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Shortfall {
-    /// The fault outlasts the deadline.
-    DeadlineLost,
-    /// The fault of a zone or region also strikes other blocks, which a cure for one does not protect.
-    OtherBlocks,
 }
 
 /// What `why` and the table of cures say about a failing run.

@@ -8,10 +8,10 @@ use scenario::Scenario;
 use super::candidate::Candidate;
 use super::case::Faults;
 use super::hunt::Goal;
-use super::job::Shortfall;
 use super::price::{Figures, Load, Measurement};
 use super::range::Range;
 use super::repair::Repair;
+use crate::why::Shortfall;
 
 /// The most loads that a price names.
 const LOADS: usize = 3;

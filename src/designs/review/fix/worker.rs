@@ -13,14 +13,14 @@ use search::violation::{find_violations, up_to};
 
 use super::case::{Case, faults, targets, without_faults};
 use super::hunt::{Goal, repairs};
-use super::job::{Checked, Diagnosis, Failure, Finding, Job, Order, Outcome, Shortfall};
+use super::job::{Checked, Diagnosis, Failure, Finding, Job, Order, Outcome};
 use super::price::{Figures, Measurement};
 use super::side_effects::Seeds;
 use crate::faults::{Fault, Options, Plan};
 use crate::findings::Harm;
 use crate::restate::{lines, restate, toolkit};
 use crate::trial::{self, Verdict};
-use crate::why::evidence::{self, Flaw};
+use crate::why::Mechanism;
 use crate::{cures, why};
 
 /// How often a run looks whether it can stop.
@@ -289,27 +289,13 @@ impl Worker<'_> {
         };
         let Some(causes) = causes else { return Ok(Diagnosis::default()) };
         let troubles = cures::troubles(&causes);
-        let is_single_point = matches!(
-            causes.suspects.first().map(|suspect| &suspect.evidence),
-            Some(evidence::Evidence::Flaw(
-                Flaw::SingleNode(_)
-                    | Flaw::OneZone(_)
-                    | Flaw::OneRegion(_)
-                    | Flaw::Colocated { .. }
-            ))
-        );
+        let site = causes.suspects.first().map(|suspect| suspect.evidence.site(&causes.system));
         let cures = (toolkit(scenario)?.adviser.cures)(&lines(scenario), &troubles, &evidence);
-        let shortfall = if causes.is_deadline_lost {
-            Some(Shortfall::DeadlineLost)
-        } else {
-            causes.is_one_of_several.then_some(Shortfall::OtherBlocks)
-        };
-        let cause = (causes.is_tested || !troubles.is_empty()).then_some(causes.headline);
         Ok(Diagnosis {
-            cause,
+            cause: (causes.is_tested || !troubles.is_empty()).then_some(causes.headline),
             is_tested: causes.is_tested,
-            is_single_point,
-            shortfall,
+            is_single_point: site.is_some_and(|site| site.mechanism == Mechanism::SinglePoint),
+            shortfall: causes.shortfall,
             persistence: causes.persistence,
             troubles,
             cures,

@@ -22,7 +22,7 @@ use super::ranking::{Rank, Ranking, is_conjecture};
 use super::recording::{Recording, Run};
 use super::removal::{Removal, removals};
 use super::traces::{SpanRef, Trace};
-use super::{Support, Suspect, flaws};
+use super::{Shortfall, Support, Suspect, flaws};
 
 /// How many of the last bad requests are followed, to find the most common cause.
 const FOLLOWED: usize = 7;
@@ -129,6 +129,16 @@ impl Diagnosis {
             support: support(index),
         };
         order.into_iter().map(suspect).collect()
+    }
+
+    pub fn shortfall(&self) -> Option<Shortfall> {
+        if self.experiments.iter().any(|run| matches!(run.outcome, Outcome::OnlyLate(_))) {
+            return Some(Shortfall::DeadlineLost);
+        }
+        let mut confined = self.experiments.iter().filter(|run| run.only.is_some());
+        confined
+            .any(|run| self.cause == Cause::Finding(run.finding))
+            .then_some(Shortfall::OtherBlocks)
     }
 
     /// The run without a finding that has said most for it.

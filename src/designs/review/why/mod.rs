@@ -142,14 +142,20 @@ pub(crate) struct Causes {
     /// Whether that names the first suspect, and not just the fault.
     pub is_tested: bool,
     pub has_fault: bool,
-    /// Whether the fault outlasts the deadline, so that without the cause an effect is late instead of lost.
-    pub is_deadline_lost: bool,
-    /// Whether the cause was confirmed with the fault confined to its block, although the fault strikes others too.
-    pub is_one_of_several: bool,
+    pub shortfall: Option<Shortfall>,
     /// The retries with which the promise has held, as a clause: `if api → db keeps retrying with an idempotency key`.
     pub persistence: Option<String>,
     /// All evidence on the path of the harmed requests, the best supported first.
     pub suspects: Vec<Suspect>,
+}
+
+/// Why the promise may break even with the right cure, so that it cannot show a cure to be wrong.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub enum Shortfall {
+    /// The fault outlasts the deadline, so that without the cause an effect is late instead of lost.
+    DeadlineLost,
+    /// The fault of a zone or region also strikes other blocks, which a cure for one does not protect.
+    OtherBlocks,
 }
 
 pub(crate) struct Suspect {
@@ -178,13 +184,7 @@ pub(crate) fn causes(scenario: &Scenario, property: usize) -> Result<Option<Caus
     });
     Ok(Some(Causes {
         headline: writer.headline(&case, &diagnosis),
-        is_deadline_lost: diagnosis
-            .experiments
-            .iter()
-            .any(|run| matches!(run.outcome, Outcome::OnlyLate(_))),
-        is_one_of_several: diagnosis.experiments.iter().any(|run| {
-            run.only.is_some() && diagnosis.cause == diagnosis::Cause::Finding(run.finding)
-        }),
+        shortfall: diagnosis.shortfall(),
         persistence: persistence.map(|run| writer.change(run).to_string()),
         has_fault: !case.causes.is_empty(),
         is_tested: matches!(diagnosis.cause, diagnosis::Cause::Finding(_)),

@@ -45,6 +45,6 @@ pub use survey::{OUTAGE, Options, Survey, workload};
 pub use table::{Cell, Outcome, Row, Table};
 
 pub(crate) use fault::LONGEST;
-pub(crate) use meter::failures;
-pub(crate) use meter::{Impact, Strain};
+pub(crate) use meter::{Impact, Strain, failures};
+pub(crate) use survey::input_of;
 pub(crate) use toll::Lapse;

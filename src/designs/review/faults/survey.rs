@@ -110,17 +110,20 @@ impl Part {
     }
 }
 
+/// What an action tells its node, if it is an input.
+pub(crate) fn input_of(action: &Action, scenario: &Scenario) -> Option<Input> {
+    let Action::Input(_, text) = action else { return None };
+    language::input_of(scenario.pattern, text)
+}
+
 /// A design with its workload and nothing else. Of the scenario's actions, only single requests stay, and rates that
 /// are set at the start.
 pub fn workload(scenario: &Scenario) -> Scenario {
     let mut base = scenario.alone();
-    base.setup.actions.retain(|timed| {
-        let Action::Input(_, text) = &timed.action else { return false };
-        match language::input_of(scenario.pattern, text) {
-            Some(Input::Request) => true,
-            Some(Input::Rate(_)) => timed.at == Time::ZERO,
-            _ => false,
-        }
+    base.setup.actions.retain(|timed| match input_of(&timed.action, scenario) {
+        Some(Input::Request) => true,
+        Some(Input::Rate(_)) => timed.at == Time::ZERO,
+        _ => false,
     });
     base.setup.seed = Seed(0);
     base.notes.clear();

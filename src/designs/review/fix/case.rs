@@ -15,6 +15,7 @@ use scenario::{Scenario, limits};
 use search::random::{Options, RandomSearch};
 use serde::{Deserialize, Serialize};
 
+use crate::faults::input_of;
 use crate::restate::restate;
 use crate::trial::MOMENT;
 
@@ -183,8 +184,7 @@ impl Variation {
 
 /// Whether an action is a fault or ends one. Single requests, the end of a load and its first rate are workload.
 pub fn is_fault(scenario: &Scenario, timed: &Timed) -> bool {
-    let Action::Input(_, text) = &timed.action else { return true };
-    match language::input_of(scenario.pattern, text) {
+    match input_of(&timed.action, scenario) {
         Some(input) if is_request(&input) => false,
         Some(Input::Rate(_) | Input::Traffic(_)) => timed.at > Time::ZERO,
         _ => true,
@@ -198,13 +198,8 @@ pub fn faults(scenario: &Scenario) -> impl Iterator<Item = &Timed> {
 
 /// Whether a fault of a scenario fails all requests of a node.
 pub fn fails_all_requests(scenario: &Scenario) -> bool {
-    faults(scenario).any(|timed| {
-        let Action::Input(_, text) = &timed.action else { return false };
-        matches!(
-            language::input_of(scenario.pattern, text),
-            Some(Input::Fault(Fault::Errors(Ppm::ONE, _), _))
-        )
-    })
+    let mut inputs = faults(scenario).filter_map(|timed| input_of(&timed.action, scenario));
+    inputs.any(|input| matches!(input, Input::Fault(Fault::Errors(Ppm::ONE, _), _)))
 }
 
 /// A scenario with its workload alone.
@@ -232,9 +227,7 @@ fn retime(scenario: &mut Scenario, moved: &dyn Fn(Time) -> Time) {
 
     let mut delay = Duration::ZERO;
     for timed in &mut actions {
-        if let Action::Input(_, text) = &timed.action
-            && matches!(language::input_of(scenario.pattern, text), Some(Input::Stop))
-        {
+        if input_of(&timed.action, scenario) == Some(Input::Stop) {
             // Otherwise a later fault would meet fewer requests.
             timed.at = (timed.at + delay).min(limits::UNTIL);
         } else if is_fault(scenario, timed) {

@@ -20,6 +20,7 @@ use scenario::Scenario;
 
 use super::evidence::{BlockId, Impairment, Window};
 use super::system::System;
+use crate::faults::input_of;
 
 /// Alike actions on one block that follow each other so closely are one fault.
 const TOGETHER: Duration = Duration::millis(500);
@@ -35,12 +36,6 @@ pub struct Fault {
     pub parts: Vec<injected::Fault>,
     /// The nodes that its actions name.
     nodes: Vec<NodeId>,
-}
-
-/// What an action tells its node, if it is an input.
-fn input_of(action: &Action, scenario: &Scenario) -> Option<Input> {
-    let Action::Input(_, text) = action else { return None };
-    language::input_of(scenario.pattern, text)
 }
 
 /// The nodes that an action names. Of a partition, these are those that it cuts off.

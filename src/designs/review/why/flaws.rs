@@ -162,8 +162,7 @@ fn no_quota(run: &Run, evidence: &Evidence, request: Option<u32>) -> Option<Flaw
         let recent = run.served(block).filter(|span| window.contains(span.start));
         Share::of(recent.map(|span| run.load_of(span.trace) == Some(load)), window).percent() >= HOG
     };
-    let hog =
-        run.system.model.loads.iter().map(|load| usize::from(*load)).find(|load| is_hog(*load))?;
+    let hog = run.system.loads().find(|load| is_hog(*load))?;
     let is_to_blame = hog != victim && (run.case.is_hit(hog) || !run.has_causes());
     is_to_blame.then_some(Flaw::NoQuota(block, hog))
 }
@@ -175,8 +174,7 @@ fn failing_call(run: &Run, evidence: &Evidence) -> Option<Edge> {
         Evidence::Calls(Calls::Many { .. }) => return None,
         Evidence::Calls(Calls::Rejected { is_injected: true, .. })
         | Evidence::Processes(Processes::CutShort { .. }) => {
-            let edges = run.system.architecture.edges.iter().filter(|edge| edge.to == site.block);
-            let mut edges = edges.map(|edge| Edge { from: edge.from, to: edge.to });
+            let mut edges = run.system.edges().filter(|edge| edge.to == site.block);
             edges.find(|edge| is_needed(run, &|other| edge.is(other)))?
         }
         Evidence::Calls(_) | Evidence::Processes(_) => site.edge?,
@@ -208,9 +206,8 @@ fn has_lost_cache(run: &Run, edge: Edge) -> bool {
         run.system.kind(block) == Block::Cache
             && run.system.nodes(block).all(|node| lost.contains(&node))
     };
-    let mut edges = run.system.architecture.edges.iter();
     run.system.store(edge.to).is_some()
-        && edges.any(|other| other.from == edge.from && is_lost_cache(other.to))
+        && run.system.edges().any(|other| other.from == edge.from && is_lost_cache(other.to))
 }
 
 /// Whether the harmed requests fail if some calls do.

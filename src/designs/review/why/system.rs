@@ -95,6 +95,14 @@ impl System {
         }
     }
 
+    pub fn edges(&self) -> impl Iterator<Item = Edge> {
+        self.architecture.edges.iter().map(|edge| Edge { from: edge.from, to: edge.to })
+    }
+
+    pub fn loads(&self) -> impl Iterator<Item = usize> {
+        self.model.loads.iter().map(|load| usize::from(*load))
+    }
+
     /// The declared nodes of a block.
     pub fn nodes(&self, block: usize) -> impl Iterator<Item = NodeId> + use<> {
         self.architecture.blocks[block].ids()

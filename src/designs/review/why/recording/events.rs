@@ -41,9 +41,9 @@ impl<'a> Run<'a> {
             let from = system.block_of(published.mark.node);
             let Some(event) = system.model.blocks[from].operation(topic) else { continue };
 
-            let edges = system.architecture.edges.iter().filter(|edge| edge.from == from);
-            for to in edges.map(|edge| edge.to).filter(|to| system.consumes(*to, from, event)) {
-                all.push(Subscription { published, edge: Edge { from, to }, event, key: *key });
+            let edges = system.edges().filter(|edge| edge.from == from);
+            for edge in edges.filter(|edge| system.consumes(edge.to, from, event)) {
+                all.push(Subscription { published, edge, event, key: *key });
             }
         }
         all

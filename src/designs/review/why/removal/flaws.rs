@@ -106,8 +106,7 @@ fn takeover(block: BlockId, case: &Case) -> Vec<Setting> {
     };
     settings.extend(system.store(block).map(|_| owner.with(keys::LAG, QUICK_CHECK)));
 
-    for edge in &system.architecture.edges {
-        let edge = Edge { from: edge.from, to: edge.to };
+    for edge in system.edges() {
         if system.broker(edge.from).is_some() && [edge.from, edge.to].contains(&block) {
             settings.extend(quick_redelivery(edge, case));
         } else if edge.to == block {

@@ -242,14 +242,13 @@ fn single_attempts(edges: impl IntoIterator<Item = Edge>, system: &System) -> Op
 
 /// The edges along which blocks make calls, and deliver no events.
 fn call_edges(system: &System) -> impl Iterator<Item = Edge> {
-    let edges = system.architecture.edges.iter().map(|edge| Edge { from: edge.from, to: edge.to });
+    let edges = system.edges();
     edges.filter(|edge| system.broker(edge.from).is_none() && system.store(edge.from).is_none())
 }
 
 /// Spreads the requests of all loads evenly, over at least so many keys.
 fn even_keys(least: u32, system: &System) -> Option<Removal> {
-    let loads = system.model.loads.iter().map(|load| usize::from(*load));
-    let loads = loads.filter_map(|block| Some((Owner::Block(block), system.load(block)?)));
+    let loads = system.loads().filter_map(|block| Some((Owner::Block(block), system.load(block)?)));
     let settings = loads.flat_map(|(owner, load)| {
         let is_even = matches!(load.keys, Keys::Uniform(count) if count >= least);
         let keys = (!is_even).then(|| owner.with(keys::KEYS, load.keys.count().max(least)));

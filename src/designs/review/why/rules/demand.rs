@@ -46,9 +46,8 @@ fn has_grown(now: Tally, before: Tally) -> bool {
 pub fn sources<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>> {
     let &Question::Demand { block, loaded, window, only_retries } = question else { return None };
     let usual = run.usual(window.from);
-    let edges = run.system.architecture.edges.iter().filter(|edge| edge.to == block);
+    let edges = run.system.edges().filter(|edge| edge.to == block);
     let traffic = edges.map(|edge| {
-        let edge = Edge { from: edge.from, to: block };
         (edge, attempts(run, edge, window), usual.map(|usual| attempts(run, edge, usual)))
     });
     let (edge, now, before) = traffic.max_by_key(|(_, now, before)| {
@@ -88,8 +87,7 @@ fn redeliveries(run: &Run, loaded: BlockId, until: Time) -> Vec<Finding> {
         (uses_block && overdue.part >= FEW)
             .then(|| Demand::Redeliveries { edge, loaded, overdue }.at(first.start + timeout))
     };
-    let edges = system.architecture.edges.iter();
-    edges.filter_map(|edge| storm(Edge { from: edge.from, to: edge.to })).collect()
+    system.edges().filter_map(storm).collect()
 }
 
 /// A load whose rate varies by design sends more than it did.

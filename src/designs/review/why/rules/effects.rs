@@ -359,10 +359,10 @@ fn stuck_outbox<'a>(
 ) -> Option<Answer<'a>> {
     let (node, at) = (effect.mark.node, run.symptom.at);
     let store = run.system.block_of(node);
-    let edges = run.system.architecture.edges.iter();
-    let edge =
-        edges.filter(|_| run.system.kind(store) == Block::Store).find(|edge| edge.from == store)?;
-    let edge = Edge { from: store, to: edge.to };
+    if run.system.kind(store) != Block::Store {
+        return None;
+    }
+    let edge = run.system.edges().find(|edge| edge.from == store)?;
 
     let calls = run.at_node(node).filter(|call| {
         matches!(call.operation.kind(), OperationKind::Event(_))

@@ -236,7 +236,7 @@ fn neighbour(
         |occupant, percent| Pools::Neighbour { members, occupant, percent, window }.at(window.from);
 
     let victim = run.symptom.load.or(run.load_of(waiter.trace));
-    for load in run.system.model.loads.iter().map(|load| usize::from(*load)) {
+    for load in run.system.loads() {
         let share = time_of(&|span| run.load_of(span.trace) == Some(load));
         if share >= HOG && victim != Some(load) {
             return Some(found(Occupant::Load(load), share));

@@ -184,11 +184,8 @@ impl Writer<'_> {
 
     /// How many connections the largest pools that lead to a store can open.
     fn client_pools(&self, store: BlockId) -> Option<Clause> {
-        let edges = self.system.architecture.edges.iter().filter(|edge| edge.to == store);
-        let pools = edges.filter_map(|edge| {
-            let (size, _) = self.system.policy(Edge { from: edge.from, to: store })?.pool?;
-            Some((edge.from, size))
-        });
+        let edges = self.system.edges().filter(|edge| edge.to == store);
+        let pools = edges.filter_map(|edge| Some((edge.from, self.system.policy(edge)?.pool?.0)));
         let (from, size) = pools
             .max_by_key(|(from, size)| self.system.nodes(*from).count() * usize::from(*size))?;
         let each = clause!(

@@ -401,6 +401,10 @@ impl Span {
         if let Kind::Call { callee, .. } = self.kind { Some(callee) } else { None }
     }
 
+    pub fn is_consumption(&self) -> bool {
+        matches!(self.kind, Kind::Consumption(_))
+    }
+
     /// Whether it serves a call with this kind of operation.
     pub fn serves(&self, kind: OperationKind) -> bool {
         matches!(self.kind, Kind::Service { .. }) && self.operation.kind() == kind
@@ -475,6 +479,11 @@ impl<'a> SpanRef<'a> {
     /// The span itself, its parent, and so on.
     pub fn ancestors(self) -> impl Iterator<Item = SpanRef<'a>> {
         std::iter::successors(Some(self), |it| it.parent())
+    }
+
+    /// Whether it is another span, or works for it.
+    pub fn is_within(self, top: SpanRef) -> bool {
+        self.is_in(top.trace) && self.ancestors().any(|above| above.index == top.index)
     }
 
     /// The index of the attempt of its parent that it serves. A hedged or redirected one shares its number.

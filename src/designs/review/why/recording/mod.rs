@@ -20,7 +20,7 @@ use super::evidence::{BlockId, Edge, Impairment, Window};
 use super::faults::Fault;
 use super::symptom::Symptom;
 use super::system::System;
-use super::traces::{Mark, SpanRef, Trace, Traces};
+use super::traces::{Kind, Mark, SpanRef, Trace, Traces};
 pub use events::Subscription;
 pub use pools::Tenure;
 pub use replay::{Recording, horizon};
@@ -131,6 +131,12 @@ impl<'a> Run<'a> {
     pub fn edge_to(&self, span: SpanRef) -> Edge {
         let to = self.block_of(span);
         Edge { from: span.parent().map_or(to, |call| self.block_of(call)), to }
+    }
+
+    /// The broker whose event a span processes, if it does.
+    pub fn broker_of(&self, span: SpanRef) -> Option<BlockId> {
+        let Kind::Consumption(role) = span.kind else { return None };
+        Some(self.system.block_of_role(role))
     }
 
     /// The load that has sent a request.

@@ -28,9 +28,7 @@ fn branch<'a>(run: &Run<'a>, trace: &'a Trace, loaded: &Loaded, until: Time) -> 
     let decider = trace.at(loaded.span);
     let call = decider.children().rfind(|call| call.end <= loaded.at)?;
     let is_below = |read: &SpanRef| match loaded.row {
-        Some(row) => {
-            read.key == Some(row.key) && read.ancestors().any(|above| above.index == decider.index)
-        }
+        Some(row) => read.key == Some(row.key) && read.is_within(decider),
         None => read.parent == Some(call.index),
     };
     let read = trace.refs().rfind(|read| {
@@ -56,11 +54,6 @@ fn branch<'a>(run: &Run<'a>, trace: &'a Trace, loaded: &Loaded, until: Time) -> 
     Some(Data::Branch(Box::new(branch)).at(read.end))
 }
 
-/// Whether a span is another one, or works for it.
-fn is_within(span: SpanRef, top: SpanRef) -> bool {
-    span.is_in(top.trace) && span.ancestors().any(|above| above.index == top.index)
-}
-
 /// The write of a row that a read has missed: one of its own request if there is one, or else the first.
 fn of_row(
     run: &Run,
@@ -83,7 +76,7 @@ fn of_row(
         let is_own = read.is_in(trace);
         let why = match () {
             // What the deciding operation writes afterwards is the result of its decision.
-            _ if is_within(statement, decider) && stored.at > read.end => return None,
+            _ if statement.is_within(decider) && stored.at > read.end => return None,
             _ if stored.at < read.end => Missed::Stale,
             _ if !is_own && stored.at > until => return None,
             _ if statement.end <= read.end && statement.end < stored.at => Missed::Uncommitted,
@@ -104,8 +97,7 @@ fn of_entry(run: &Run, read: SpanRef, decider: SpanRef, until: Time) -> Option<U
     let changes = || {
         run.served(run.block_of(read)).filter(|span| span.key == read.key && span.error.is_none())
     };
-    let puts =
-        || changes().filter(|put| put.serves(OperationKind::Put) && !is_within(*put, decider));
+    let puts = || changes().filter(|put| put.serves(OperationKind::Put) && !put.is_within(decider));
     let unseen = |put: SpanRef, why| Unseen { writer: put.request(), at: put.end, why };
 
     let last = puts().filter(|put| put.end < read.start).max_by_key(|put| put.end);

@@ -29,11 +29,7 @@ pub fn delay<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>> {
     let mut pieces = waits::pieces(span, window.from, window.to);
     // Without a fault, work takes as long as it always has. If others are in time with it, a queue makes the difference.
     let is_queue = |piece: &Piece| matches!(piece.wait, Wait::Queue(_));
-    let queued: u64 = pieces
-        .iter()
-        .filter(|piece| is_queue(piece))
-        .map(|piece| piece.to.since(piece.from).0)
-        .sum();
+    let queued: u64 = pieces.iter().filter(|piece| is_queue(piece)).map(Piece::micros).sum();
     if let Subject::Objective { within: Some(limit), .. } = run.symptom.subject
         && !run.has_causes()
         && queued * QUEUE_SHARE > limit.0
@@ -176,7 +172,7 @@ pub fn slow_work<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a
         let mut path = Vec::new();
         for above in awaited.filter(|above| above.callee().is_none()) {
             path.insert(0, run.block_of(above));
-            if matches!(above.kind, Kind::Consumption(_)) {
+            if above.is_consumption() {
                 break;
             }
         }

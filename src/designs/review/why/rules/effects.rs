@@ -29,11 +29,10 @@ pub fn twice<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>> {
 
     let fork = path(one).zip(path(other)).find(|(one, other)| one.index != other.index);
     // A new leader of a broker has no span of the publish, so its deliveries hang from the root.
-    let is_delivery = |span: &SpanRef| matches!(span.kind, Kind::Consumption(_));
     let fork = fork.map(|(a, b)| {
         let twin = |of: SpanRef, end| {
             path(end).find(|span| {
-                is_delivery(span) && (span.kind, &span.operation) == (of.kind, &of.operation)
+                span.is_consumption() && (span.kind, &span.operation) == (of.kind, &of.operation)
             })
         };
         (twin(b, one).unwrap_or(a), twin(a, other).unwrap_or(b))
@@ -47,7 +46,7 @@ pub fn twice<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>> {
         None => {
             repeated(run.edge_of(one), Repetition::Steps(one.operation.clone()), second.mark.at)
         }
-        Some((a, b)) if matches!(a.kind, Kind::Consumption(_)) && a.operation == b.operation => {
+        Some((a, b)) if a.is_consumption() && a.operation == b.operation => {
             let events = run.subscriptions(trace, b.start).into_iter();
             let its =
                 events.filter(|event| run.consumptions(*event).any(|span| span.index == a.index));
@@ -110,7 +109,7 @@ fn repeated_call<'a>(
         repeated(Repetition::Hedge, again.start)
     } else {
         let earlier = if first < second { a } else { b };
-        let is_its = effect.span()?.ancestors().any(|above| above.index == earlier.index);
+        let is_its = effect.span()?.is_within(earlier);
         let effect = if is_its { Some(effect) } else { like_below(effect, earlier) };
         let doubt =
             effect.and_then(|effect| lost_response(run, call, first.min(second), effect, true));
@@ -123,9 +122,7 @@ fn like_below<'a>(effect: MarkRef<'a>, top: SpanRef<'a>) -> Option<MarkRef<'a>> 
     let kind = std::mem::discriminant(&effect.mark.effect);
     let mut alike = MarkRef::all(effect.trace)
         .filter(|other| std::mem::discriminant(&other.mark.effect) == kind);
-    alike.find(|other| {
-        other.span().is_some_and(|span| span.ancestors().any(|above| above.index == top.index))
-    })
+    alike.find(|other| other.span().is_some_and(|span| span.is_within(top)))
 }
 
 /// An attempt has failed for its caller, and has had an effect all the same.
@@ -192,15 +189,12 @@ pub fn missing<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>>
     }
     let events = run.subscriptions(trace, at);
     let late = events.iter().find(|event| !run.is_processed(**event, at));
-    let is_redelivered = |span: SpanRef| {
-        matches!(span.kind, Kind::Consumption(_)) && span.end <= at && late.is_some()
-    };
+    let is_redelivered = |span: SpanRef| span.is_consumption() && span.end <= at && late.is_some();
 
     // Once the event that leads to the goal is published, what its publisher does next is beside the point.
     let is_handed_over = late.is_some_and(|event| is_reached_behind(run, event.edge.to, goal));
 
-    let is_before_event =
-        |span: SpanRef| !span.ancestors().any(|above| matches!(above.kind, Kind::Consumption(_)));
+    let is_before_event = |span: SpanRef| !span.ancestors().any(|above| above.is_consumption());
 
     let answer = if let Some(answer) = skipped_retry(run, trace).filter(|_| late.is_none()) {
         answer
@@ -275,9 +269,7 @@ fn skipped_retry<'a>(run: &Run<'a>, trace: &'a Trace) -> Option<Answer<'a>> {
 }
 
 fn is_discarded(span: SpanRef, by: Time) -> bool {
-    matches!(span.kind, Kind::Consumption(_))
-        && span.end <= by
-        && span.error.is_some_and(Reason::is_final)
+    span.is_consumption() && span.end <= by && span.error.is_some_and(Reason::is_final)
 }
 
 /// Whether a span is a call, and no later one of the same operation has succeeded by a time.

@@ -18,7 +18,7 @@ use crate::why::evidence::{
 use crate::why::graph::{Answer, Question};
 use crate::why::recording::waits::{self, Piece};
 use crate::why::recording::{Run, Subscription, heaviest, median};
-use crate::why::traces::{Kind, SpanRef};
+use crate::why::traces::SpanRef;
 
 /// An event is given up, lost, held up, or still at work.
 pub fn late_event<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>> {
@@ -321,8 +321,7 @@ fn poll_timeout<'a>(
 /// The broker gets no commit for a delivery in time.
 pub fn redelivery<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>> {
     let &Question::Redelivery { span, at } = question else { return None };
-    let Kind::Consumption(role) = span.kind else { return None };
-    let edge = Edge { from: run.system.block_of_role(role), to: run.block_of(span) };
+    let edge = Edge { from: run.broker_of(span)?, to: run.block_of(span) };
     let (node, request) = (span.node, span.request());
 
     let mut marks = span.trace.marks.iter().rev();

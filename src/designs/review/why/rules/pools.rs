@@ -263,13 +263,10 @@ fn bystander(
     holders: Holders,
     since: Time,
 ) -> Option<Finding> {
-    let (Wait::Call(role) | Wait::Queue(Pool::Connections(role))) = holders.wait else {
-        return None;
-    };
+    let callee = holders.edge(run.system)?.to;
     let block = run.block_of(waiter);
     let is_store = run.system.kind(block) == Block::Store;
     let user = if is_store { waiter.parent()?.parent()? } else { user(waiter)? };
-    let callee = run.system.block_of_role(role);
 
     let declared = run.system.declared(run.block_of(user), &user.operation)?;
     let is_request = user.trace.request.is_some() && run.system.load(run.block_of(user)).is_none();

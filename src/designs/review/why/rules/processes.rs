@@ -100,10 +100,6 @@ pub fn crash_step<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'
 
     let all: Vec<MarkRef> = MarkRef::all(span.trace).filter(is_crash).collect();
     let (first, until) = (all[0].mark, all[all.len() - 1].mark.at);
-    let broker = match span.kind {
-        Kind::Consumption(role) => Some(run.system.block_of_role(role)),
-        _ => None,
-    };
 
     // A watchdog sends such a request after another call has failed.
     let reason = span.parent().filter(|call| call.callee().is_some()).and_then(|call| {
@@ -115,7 +111,7 @@ pub fn crash_step<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'
     let crashes = Processes::Crashes {
         node: first.node,
         request: span.request(),
-        broker,
+        broker: run.broker_of(span),
         times: all.len(),
         until,
         watchdog,

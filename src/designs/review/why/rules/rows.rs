@@ -12,7 +12,7 @@ use super::promises::{subject, witness};
 use crate::why::evidence::{Data, Edge, Goal, Overwrite, Staleness};
 use crate::why::graph::{Answer, Question};
 use crate::why::recording::{MarkRef, Run, Write};
-use crate::why::traces::{Kind, SpanRef, Trace};
+use crate::why::traces::{SpanRef, Trace};
 
 /// Asks why a request has changed a row in the same way before one of its writes, if it has.
 pub fn repeated_write<'a>(writes: &[Write<'a>], last: Write<'a>) -> Option<Question<'a>> {
@@ -292,18 +292,11 @@ pub fn reordering<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'
     let stated = |trace: &'a Trace| run.facts(trace, fact, at).first().map(|fact| fact.effect);
     let work = |effect: MarkRef<'a>| {
         let span = effect.span()?;
-        Some(
-            span.ancestors()
-                .find(|above| matches!(above.kind, Kind::Consumption(_)))
-                .unwrap_or(span),
-        )
+        Some(span.ancestors().find(|above| above.is_consumption()).unwrap_or(span))
     };
     let (slow, overtaken) = (work(stated(late)?)?, stated(early)?.mark.at);
 
-    let broker = match slow.kind {
-        Kind::Consumption(role) => Some(run.system.block_of_role(role)),
-        _ => None,
-    };
+    let broker = run.broker_of(slow);
     let mut earlier = late.refs().take(slow.index);
     let first_try =
         earlier.find(|other| other.kind == slow.kind && other.operation == slow.operation);

@@ -35,7 +35,7 @@ pub struct Fault {
     /// The same faults as the chips of a run, which are left out in the same way.
     pub parts: Vec<injected::Fault>,
     /// The nodes that its actions name.
-    nodes: Vec<NodeId>,
+    pub nodes: Vec<NodeId>,
 }
 
 /// The nodes that an action names. Of a partition, these are those that it cuts off.
@@ -122,28 +122,22 @@ impl Fault {
         &self.actions[0].action
     }
 
-    /// The nodes that its actions name.
-    pub fn nodes(&self) -> Vec<NodeId> {
-        self.nodes.clone()
-    }
-
     /// The nodes that it hits, and for a fault of links or messages those that send to them.
     pub fn sides(&self) -> (Vec<NodeId>, Vec<NodeId>) {
-        let nodes = self.nodes();
-        let side = |first: usize| nodes.iter().skip(first).step_by(2).copied().collect();
+        let side = |first: usize| self.nodes.iter().skip(first).step_by(2).copied().collect();
         match self.action() {
             Action::Cut(_)
             | Action::Shape(..)
             | Action::Drop(_)
             | Action::Delay(..)
             | Action::Duplicate(_) => (side(0), side(1)),
-            _ => (nodes, Vec::new()),
+            _ => (self.nodes.clone(), Vec::new()),
         }
     }
 
     /// Whether it names a node of a block.
     pub fn touches(&self, block: BlockId, system: &System) -> bool {
-        self.nodes().iter().any(|node| system.block_of(*node) == block)
+        self.nodes.iter().any(|node| system.block_of(*node) == block)
     }
 
     /// Whether the nodes that it names serve nobody.

@@ -29,7 +29,7 @@ pub fn along(run: &Run, path: &[Finding], request: Option<u32>) -> Vec<Finding> 
 
     if !run.symptom.is_statistical() {
         for fault in run.case.causes.iter().filter(|fault| fault.is_loss()) {
-            let blocks = fault.nodes().into_iter().map(|node| run.system.block_of(node));
+            let blocks = fault.nodes.iter().map(|node| run.system.block_of(*node));
             let volatile = blocks.filter(|block| run.system.storage(*block) != Storage::Durable);
             volatile.for_each(|block| suspect(Flaw::VolatileStorage(block).at(fault.at)));
         }
@@ -187,7 +187,7 @@ fn failing_call(run: &Run, evidence: &Evidence) -> Option<Edge> {
 
 fn lost_nodes(run: &Run) -> Vec<NodeId> {
     let losses = run.case.causes.iter().filter(|fault| fault.is_loss());
-    losses.flat_map(|fault| fault.nodes()).collect()
+    losses.flat_map(|fault| &fault.nodes).copied().collect()
 }
 
 /// Whether faults take away all nodes of a block for more than a moment. Retries would then only wait for its return.
@@ -195,7 +195,7 @@ fn is_away(run: &Run, block: BlockId) -> bool {
     let lasting = run.case.causes.iter().filter(|fault| {
         fault.is_loss() && fault.until().is_none_or(|until| until > fault.at + MOMENT)
     });
-    let lost: Vec<NodeId> = lasting.flat_map(|fault| fault.nodes()).collect();
+    let lost: Vec<NodeId> = lasting.flat_map(|fault| &fault.nodes).copied().collect();
     run.system.nodes(block).all(|node| lost.contains(&node))
 }
 

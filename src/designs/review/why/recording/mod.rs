@@ -174,7 +174,7 @@ impl<'a> Run<'a> {
         is: &dyn Fn(&Fault) -> bool,
     ) -> Option<&'a Fault> {
         let mut faults = self.case.faults.iter();
-        faults.find(|fault| fault.overlaps(window) && is(fault) && fault.nodes().contains(&node))
+        faults.find(|fault| fault.overlaps(window) && is(fault) && fault.nodes.contains(&node))
     }
 
     /// Since when a fault impairs a node in some way, if it does during a window.

@@ -87,7 +87,7 @@ impl<'a> Run<'a> {
         let mut kills = self.case.faults.iter().filter(|fault| fault.input == Some(Input::Kill));
         kills.any(|fault| {
             let mut times = fault.actions.iter().map(|timed| timed.at);
-            times.any(|time| time == at) && fault.nodes().contains(&node)
+            times.any(|time| time == at) && fault.nodes.contains(&node)
         })
     }
 

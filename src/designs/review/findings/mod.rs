@@ -60,7 +60,7 @@ pub use since::{Changes, EarlierReview};
 pub use weakness::Weakness;
 
 /// What a review has found so far.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Findings {
     /// The verdict in a sentence or two. It begins with any promise that breaks without a fault.
     pub headline: String,
@@ -281,7 +281,6 @@ impl Findings {
             }
         }
 
-        let survival = survival::of(table);
         let mut losses = damage::unpromised(table, Flaw::Lost);
         losses.retain(|loss| !settings.iter().any(|it| settings::predicts(it, loss)));
         // A remark that has come true is the finding, because it names the cause.
@@ -290,17 +289,11 @@ impl Findings {
         });
         let predicted = Vec::from_iter(predicted);
         losses.extend(predicted);
-        let findings = Findings {
-            headline: String::new(),
+        let mut findings = Findings {
             nothing_ran: table.plan.nothing_ran().is_some(),
             caveat: guesses::words::caveat_of_review(&table.plan),
             questions,
-            survives: survival.survives,
-            rides_out: survival.rides_out,
-            unchecked: survival.unchecked,
             expected: words::expected(table, expected),
-            unpromised: survival.unpromised,
-            undecided: survival.undecided,
             pairs: words::pairs(table),
             list,
             restated,
@@ -312,12 +305,12 @@ impl Findings {
                 .into_iter()
                 .flat_map(|flaw| damage::unpromised(table, flaw))
                 .collect(),
-            capacity: Vec::new(),
             decisions: table.plan.model.decisions.clone(),
             has_all_faults: (0..table.singles()).all(|index| table.runs(Some(index)).is_some()),
-            has_capacity: false,
             lacks_users: !guesses::users::unreached(&table.plan.model).is_empty(),
+            ..Findings::default()
         };
+        findings.add_survival(table);
         Findings { headline: words::headline(table, &findings), ..findings }
     }
 

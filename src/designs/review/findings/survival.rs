@@ -15,57 +15,6 @@ use crate::faults::{Cell, Fault, Impact, Length, Outcome, Plan, Scope, Size, Tab
 use crate::guesses::words::proviso;
 use crate::need;
 
-#[derive(Default)]
-pub struct Survival {
-    pub survives: Vec<String>,
-    pub rides_out: Vec<String>,
-    pub unchecked: Vec<String>,
-    pub unpromised: Option<Folded>,
-    pub undecided: Option<Folded>,
-}
-
-pub fn of(table: &Table) -> Survival {
-    let plan = &table.plan;
-    let cells = || (0..table.singles()).filter_map(|experiment| table.cell(Some(experiment), None));
-
-    let undecided: Vec<Cell> =
-        cells().filter(|cell| cell.outcome() == Outcome::Undecided).collect();
-    let undecided = (!undecided.is_empty()).then(|| Folded {
-        sentence: format!(
-            "With {}, the runs do not show whether every promise holds.",
-            faults(table, &undecided)
-        ),
-        cells: undecided,
-    });
-
-    let unpromised = worst_unpromised(table).map(|(worst, impact)| {
-        let cells: Vec<Cell> = lossy(table).map(|(cell, _)| cell).collect();
-        let sentence = format!(
-            "Requests that no promise covers fail under {}{}. With {}, {}.",
-            count(cells.len(), "other fault"),
-            proviso(plan),
-            faults(table, &[worst]),
-            Size::of_impact(&plan.model, impact),
-        );
-        Folded { sentence, cells }
-    });
-
-    let mut survival = Survival { unpromised, undecided, ..Survival::default() };
-    if plan.nothing_ran().is_some() {
-        return survival;
-    }
-
-    let exercised =
-        (0..plan.properties.len()).filter(|property| plan.survey.exercised.contains(property));
-    let covered: Vec<usize> = exercised.flat_map(|property| coverage::of(plan, property)).collect();
-    survival.unchecked = unchecked(table, &covered);
-    // Faults were not tried against a promise that is broken anyway.
-    if (0..plan.properties.len()).all(|property| plan.counts(property)) {
-        survival.add_harmless(table, &covered);
-    }
-    survival
-}
-
 /// The faults that break no promise, but fail requests that no promise covers.
 fn lossy(table: &Table) -> impl DoubleEndedIterator<Item = (Cell, &Impact)> {
     let cells = (0..table.singles()).filter_map(|experiment| table.cell(Some(experiment), None));
@@ -156,7 +105,50 @@ fn experiments(
         .map(|(index, _)| index)
 }
 
-impl Survival {
+impl Findings {
+    /// Adds the sentences about the faults that break no promise.
+    pub(super) fn add_survival(&mut self, table: &Table) {
+        let plan = &table.plan;
+        let cells =
+            || (0..table.singles()).filter_map(|experiment| table.cell(Some(experiment), None));
+
+        let undecided: Vec<Cell> =
+            cells().filter(|cell| cell.outcome() == Outcome::Undecided).collect();
+        self.undecided = (!undecided.is_empty()).then(|| Folded {
+            sentence: format!(
+                "With {}, the runs do not show whether every promise holds.",
+                faults(table, &undecided)
+            ),
+            cells: undecided,
+        });
+
+        self.unpromised = worst_unpromised(table).map(|(worst, impact)| {
+            let cells: Vec<Cell> = lossy(table).map(|(cell, _)| cell).collect();
+            let sentence = format!(
+                "Requests that no promise covers fail under {}{}. With {}, {}.",
+                count(cells.len(), "other fault"),
+                proviso(plan),
+                faults(table, &[worst]),
+                Size::of_impact(&plan.model, impact),
+            );
+            Folded { sentence, cells }
+        });
+
+        if plan.nothing_ran().is_some() {
+            return;
+        }
+
+        let exercised =
+            (0..plan.properties.len()).filter(|property| plan.survey.exercised.contains(property));
+        let covered: Vec<usize> =
+            exercised.flat_map(|property| coverage::of(plan, property)).collect();
+        self.unchecked = unchecked(table, &covered);
+        // Faults were not tried against a promise that is broken anyway.
+        if (0..plan.properties.len()).all(|property| plan.counts(property)) {
+            self.add_harmless(table, &covered);
+        }
+    }
+
     fn add_harmless(&mut self, table: &Table, covered: &[usize]) {
         let plan = &table.plan;
         let is_harmless = |target: usize, is_meant: &dyn Fn(&Fault) -> bool| {

@@ -59,44 +59,34 @@ impl Findings {
     }
 }
 
-impl Entry<'_> {
-    fn of_finding(found: &Finding) -> Entry<'_> {
-        let Finding { harm, basis, ref title, ref blocks, .. } = *found;
-        let (summary, finding) = (found.summary(), Some(found));
-        let ids = identity::essential(found.folded.iter().chain([found]).flat_map(|own| &own.ids));
-        let ruling = Ruling::default();
+impl<'a> Entry<'a> {
+    /// An entry with no more than its headline. The list gives it its number, its ruling and its heading.
+    fn new(harm: Harm, basis: Basis, title: &'a str, blocks: &'a [usize]) -> Entry<'a> {
         Entry {
             number: 0,
-            ids,
-            ruling,
+            ids: Vec::new(),
+            ruling: Ruling::default(),
             heading: None,
             harm,
             basis,
             title,
-            summary,
-            blocks,
-            finding,
-        }
-    }
-
-    fn of_weakness(found: &Weakness) -> Entry<'_> {
-        let Weakness { harm, basis, ref title, ref blocks, ref sources, .. } = *found;
-        let mut summary = found.sentences.clone();
-        summary.extend((!sources.is_empty()).then(|| format!("See {}.", list(sources))));
-        let ids = found.ids.clone();
-        let ruling = Ruling::default();
-        Entry {
-            number: 0,
-            ids,
-            ruling,
-            heading: None,
-            harm,
-            basis,
-            title,
-            summary,
+            summary: Vec::new(),
             blocks,
             finding: None,
         }
+    }
+
+    fn of_finding(found: &'a Finding) -> Entry<'a> {
+        let ids = identity::essential(found.folded.iter().chain([found]).flat_map(|own| &own.ids));
+        let entry = Entry::new(found.harm, found.basis, &found.title, &found.blocks);
+        Entry { ids, summary: found.summary(), finding: Some(found), ..entry }
+    }
+
+    fn of_weakness(found: &'a Weakness) -> Entry<'a> {
+        let Weakness { harm, basis, ref title, ref blocks, ref sources, .. } = *found;
+        let mut summary = found.sentences.clone();
+        summary.extend((!sources.is_empty()).then(|| format!("See {}.", list(sources))));
+        Entry { ids: found.ids.clone(), summary, ..Entry::new(harm, basis, title, blocks) }
     }
 
     /// All that plain text has below its title. An accepted finding folds to its decisions and ids.

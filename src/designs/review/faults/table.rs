@@ -114,6 +114,19 @@ impl Table {
         self.plan.faults.len().min(self.size())
     }
 
+    /// The baseline, and then each experiment.
+    pub(crate) fn experiments(&self) -> impl Iterator<Item = Option<usize>> + use<> {
+        [None].into_iter().chain((0..self.size()).map(Some))
+    }
+
+    /// The faults of an experiment in words, as in [`Plan::describe`].
+    pub(crate) fn describe(&self, experiment: Option<usize>) -> String {
+        match self.faults(experiment) {
+            [] => "no fault".into(),
+            faults => self.plan.describe(faults),
+        }
+    }
+
     /// The faults of an experiment; none for the baseline.
     pub fn faults(&self, experiment: Option<usize>) -> &[Fault] {
         experiment.map_or(&[], |it| &self.experiments[it].0)
@@ -167,6 +180,11 @@ impl Table {
         let cells =
             (0..self.plan.properties.len()).filter_map(|it| self.cell(experiment, Some(it)));
         cells.filter(|it| it.broken > 0).collect()
+    }
+
+    /// The same for the baseline and all experiments.
+    pub(crate) fn broken(&self) -> impl Iterator<Item = Cell> {
+        self.experiments().flat_map(|experiment| self.broken_by(experiment))
     }
 
     /// The run that stands for a cell: that of the first seed that broke it, or else was undecided.

@@ -5,7 +5,7 @@
 
 use language::model::{Block, CallMode, Claim, Edge, FactId, Facts, Instruction, Kind, Model};
 
-use crate::faults::Plan;
+use crate::faults::{Plan, timers};
 use crate::need;
 
 /// The indices of the blocks that a property covers.
@@ -19,20 +19,18 @@ pub fn of(plan: &Plan, property: usize) -> Vec<usize> {
     }
 
     // The work comes through their callers, each of which waits for calls of its own.
-    let mut blocks = finishers(plan, property);
-    follow(&plan.model, &mut blocks, &|edge| Some((edge.to, edge.from)));
-    follow(&plan.model, &mut blocks, &|edge| {
+    let carriers =
+        follow(&plan.model, &finishers(plan, property), &|edge| Some((edge.to, edge.from)));
+    follow(&plan.model, &carriers, &|edge| {
         edge.call.filter(|mode| *mode != CallMode::Async).map(|_| (edge.from, edge.to))
-    });
-    blocks
+    })
 }
 
 /// Whether the work that a property waits for cannot get done without a block. That leaves out caches, optional calls, and
 /// what only other operations of the same services need.
 pub fn stalls(plan: &Plan, property: usize, block: usize) -> bool {
     let (model, finishers) = (&plan.model, finishers(plan, property));
-    let mut carriers = finishers.clone();
-    follow(&plan.model, &mut carriers, &|edge| Some((edge.to, edge.from)));
+    let carriers = follow(model, &finishers, &|edge| Some((edge.to, edge.from)));
 
     let is_service = |block: usize| matches!(model.blocks[block].kind, Kind::Service(_));
     let hands_over = |edge: &Edge| {
@@ -78,8 +76,7 @@ fn finishers(plan: &Plan, property: usize) -> Vec<usize> {
 
 /// Whether a block has a step with one of these facts.
 pub fn states(block: &Block, facts: &[FactId]) -> bool {
-    let steps = block.operations.iter().flat_map(|operation| &operation.program);
-    let in_steps = steps.filter_map(|step| match step {
+    let in_steps = timers::steps(block).filter_map(|step| match step {
         Instruction::Fact(fact, _) => Some(fact),
         _ => None,
     });
@@ -87,15 +84,14 @@ pub fn states(block: &Block, facts: &[FactId]) -> bool {
     in_steps.chain(as_events).chain(&block.facts).any(|fact| facts.contains(fact))
 }
 
-/// Adds the blocks that edges lead to, each taken in the direction that `step` gives it.
-pub fn follow(model: &Model, blocks: &mut Vec<usize>, step: &dyn Fn(&Edge) -> Option<(u8, u8)>) {
-    let mut next = 0;
-    while let Some(&block) = blocks.get(next) {
-        for (from, to) in model.declared_edges().filter_map(step) {
-            if usize::from(from) == block && !blocks.contains(&to.into()) {
-                blocks.push(to.into());
-            }
-        }
-        next += 1;
-    }
+/// Some blocks and those that edges lead to, each taken in the direction that `step` gives it.
+pub fn follow(
+    model: &Model,
+    roots: &[usize],
+    step: &dyn Fn(&Edge) -> Option<(u8, u8)>,
+) -> Vec<usize> {
+    timers::breadth_first(roots, |block| {
+        let steps = model.declared_edges().filter_map(step);
+        steps.filter(move |(from, _)| usize::from(*from) == block).map(|(_, to)| to.into())
+    })
 }

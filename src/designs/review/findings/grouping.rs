@@ -144,7 +144,7 @@ fn share_out_ids(findings: &mut [Finding], main_ids: &[Option<FindingId>]) {
 }
 
 /// Adds each item to the first group with a member that it `joins`, or else to a new one.
-pub(super) fn gather<T>(items: Vec<T>, joins: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
+pub(crate) fn gather<T>(items: Vec<T>, joins: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
     let mut groups: Vec<Vec<T>> = Vec::new();
     for item in items {
         match groups.iter_mut().find(|group| group.iter().any(|member| joins(&item, member))) {
@@ -156,7 +156,7 @@ pub(super) fn gather<T>(items: Vec<T>, joins: impl Fn(&T, &T) -> bool) -> Vec<Ve
 }
 
 /// The items in their order, each once.
-pub(super) fn distinct<'a, T: Clone + PartialEq + 'a>(
+pub(crate) fn distinct<'a, T: Clone + PartialEq + 'a>(
     items: impl Iterator<Item = &'a T>,
 ) -> Vec<T> {
     gather(items.collect(), PartialEq::eq).iter().map(|equal| equal[0].clone()).collect()

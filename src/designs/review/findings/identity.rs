@@ -8,7 +8,7 @@ use language::decisions::FindingId;
 use language::model::{Claim, FactId, Facts, Model};
 
 use super::cause::{Cause, Diagnosis, subject};
-use super::{Finding, all_experiments, diagnose, distinct};
+use super::{Finding, diagnose, distinct};
 use crate::faults::{Cell, Lapse, Scope, Table};
 
 /// Ends the mechanism if the promise is a percentile. Accepting slow requests does not accept failed ones.
@@ -21,7 +21,7 @@ pub(super) fn of_cell(table: &Table, cell: Cell) -> Option<FindingId> {
 
 /// The broken cell that shows the finding with an id best, among those of one property or of all.
 pub fn clearest_cell(table: &Table, id: &str, property: Option<usize>) -> Option<Cell> {
-    let (diagnoses, _) = diagnose(table, all_experiments(table));
+    let (diagnoses, _) = diagnose(table, table.experiments());
     let is_meant = |found: &&Diagnosis| {
         of_diagnosis(found).to_string() == id
             && property.is_none_or(|property| property == found.property)

@@ -50,7 +50,8 @@ use crate::faults::{Cell, Flaw, Size, Table};
 use crate::guesses::{self, Case, Question};
 use cause::{Cause, Diagnosis};
 pub use entry::Entry;
-use grouping::{Grouped, distinct, gather, group};
+use grouping::{Grouped, group};
+pub(crate) use grouping::{distinct, gather};
 pub use identity::{clearest_cell, covers};
 use ranking::obscurity;
 use reason::Topic;
@@ -247,7 +248,7 @@ impl Findings {
 
     /// The same with the reasons of some [cells](Finding::to_explain).
     pub(crate) fn explained(table: &Table, reasons: &[(Cell, Reason)]) -> Findings {
-        let (mut diagnoses, expected) = diagnose(table, all_experiments(table));
+        let (mut diagnoses, expected) = diagnose(table, table.experiments());
         let mut settings = settings::weaknesses(&table.plan.model);
         let mut remarks = Vec::new();
         // With real figures, a run tells more than a rule does, and it can be repaired.
@@ -415,12 +416,8 @@ impl Finding {
 
 /// The results of a table that are tested against its guesses.
 pub(crate) fn cases(table: &Table) -> Vec<Case> {
-    let (diagnoses, _) = diagnose(table, all_experiments(table));
+    let (diagnoses, _) = diagnose(table, table.experiments());
     Case::all(table, &diagnoses)
-}
-
-fn all_experiments(table: &Table) -> impl Iterator<Item = Option<usize>> {
-    [None].into_iter().chain((0..table.size()).map(Some))
 }
 
 /// The broken cells of these experiments that have a cause, the clearest first, and one cell of each fault whose outage is expected.

@@ -99,8 +99,7 @@ impl EarlierReview {
         let samples = finding.folded.iter().chain([finding]).flat_map(|own| &own.samples);
         samples.filter(has_id).any(|cell| {
             let property = cell.property.and_then(|own| versions.property(own));
-            let mut broken = super::all_experiments(table).flat_map(|later| table.broken_by(later));
-            broken.any(|later| later.property == property && is_same_fault(cell, &later))
+            table.broken().any(|later| later.property == property && is_same_fault(cell, &later))
         })
     }
 
@@ -114,9 +113,9 @@ impl EarlierReview {
         };
 
         let faults = self.table.faults(finding.cell.experiment);
-        let mut experiments = super::all_experiments(table);
-        let same =
-            experiments.find(|later| are_same_faults(versions, faults, table.faults(*later)));
+        let same = table
+            .experiments()
+            .find(|later| are_same_faults(versions, faults, table.faults(*later)));
         // A single fault can go with its block or its hazard. A pair or a story that is missing was just not tried.
         let may_go = matches!(faults, [fault] if fault.mode != Mode::Story);
         let is_decided = |property| {

@@ -18,7 +18,6 @@
 use kernel::order::by_key;
 use language::decisions::FindingId;
 use language::edit::{Edit, Effect, Target};
-use language::editor::graph::distinct;
 use scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +26,7 @@ use super::hunt::Goal;
 use crate::faults::{Cell, Fault, Lapse, Mode, OUTAGE, Options, Plan, Run, Scope, Table};
 use crate::findings::cause::{Cause, Diagnosis};
 use crate::findings::identity::of_diagnosis;
-use crate::findings::{Harm, covers, settings};
+use crate::findings::{Harm, covers, distinct, settings};
 
 /// A design, how it was reviewed, and the cell of the finding that is to be repaired.
 pub struct Reviewed {
@@ -113,10 +112,7 @@ impl Comparison<'_> {
         let all = |table: &Table| table.plan.faults[..table.singles()].to_vec();
         let open = |version, seeds, mut faults: Vec<Fault>| {
             faults.retain(|fault| !has_run([before, after][version as usize], *fault, seeds));
-            let firsts =
-                (0..faults.len()).filter(|index| !faults[..*index].contains(&faults[*index]));
-            (!faults.is_empty())
-                .then(|| (version, seeds, firsts.map(|index| faults[index]).collect()))
+            (!faults.is_empty()).then(|| (version, seeds, distinct(faults.iter())))
         };
         let first_pass = if self.reviewed.is_some() { Usual } else { First };
 
@@ -138,7 +134,7 @@ impl Comparison<'_> {
 
         open(Repaired, first_pass, nearby)
             .or_else(|| open(Original, Usual, Vec::from_iter(self.own_fault())))
-            .or_else(|| open(Original, First, broken(after).filter_map(counterpart).collect()))
+            .or_else(|| open(Original, First, after.broken().filter_map(counterpart).collect()))
             .or_else(|| open(Original, All, differing().filter_map(counterpart).collect()))
             .or_else(|| open(Original, First, rivals.clone()))
             .or_else(|| open(Original, Usual, rivals))
@@ -247,7 +243,7 @@ impl Comparison<'_> {
             trade_offs: trade_offs.collect(),
             remaining: self.remaining().iter().map(|found| self.describe(found.cell)).collect(),
             other_cause: None,
-            other_places: distinct(other_places),
+            other_places: distinct(Vec::from_iter(other_places).iter()),
         }
     }
 
@@ -371,14 +367,11 @@ impl Comparison<'_> {
                 new_harm: new.map(|found| found.cause.harm()),
             })
         };
-        broken(after).filter_map(regression).collect()
+        after.broken().filter_map(regression).collect()
     }
 
     fn describe(&self, cell: Cell) -> String {
-        match self.after.faults(cell.experiment) {
-            [] => "no fault".into(),
-            faults => self.after.plan.describe(faults),
-        }
+        self.after.describe(cell.experiment)
     }
 
     fn clause(&self, cell: Cell, property: usize, has_held: bool) -> String {
@@ -438,13 +431,8 @@ fn experiment(table: &Table, fault: Fault) -> Option<usize> {
     (0..table.size()).find(|index| table.faults(Some(*index)) == [fault])
 }
 
-fn broken(table: &Table) -> impl Iterator<Item = Cell> {
-    let experiments = [None].into_iter().chain((0..table.size()).map(Some));
-    experiments.flat_map(|experiment| table.broken_by(experiment))
-}
-
 fn findings(table: &Table) -> impl Iterator<Item = Diagnosis<'_>> {
-    broken(table).filter_map(|cell| Diagnosis::of(table, cell))
+    table.broken().filter_map(|cell| Diagnosis::of(table, cell))
 }
 
 /// The name of a finding's block. Its index may differ between the versions.

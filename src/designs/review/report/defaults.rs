@@ -4,6 +4,8 @@ use kernel::prose::{self, duration, list_at_most, number};
 use language::keys::key_name;
 use language::model::{Block, Kind, Mode, Model, Promote, Source};
 
+use crate::findings::gather;
+
 /// The most blocks or edges that are named for one value.
 const NAMED_MAX: usize = 6;
 
@@ -99,15 +101,10 @@ pub(super) fn sentences(model: &Model) -> Vec<String> {
 
 /// `Failover timeout: 1 s for orders and users; 2 s for events.` Each item is a value and a place.
 fn sentence(setting: &str, items: Vec<(String, String)>) -> Option<String> {
-    let mut groups: Vec<(String, Vec<String>)> = Vec::new();
-    for (value, place) in items {
-        match groups.iter_mut().find(|(known, _)| *known == value) {
-            Some((_, places)) => places.push(place),
-            None => groups.push((value, vec![place])),
-        }
-    }
-    let terms = groups
-        .iter()
-        .map(|(value, places)| format!("{value} for {}", list_at_most(places, NAMED_MAX)));
+    let groups = gather(items, |(value, _), (other, _)| value == other);
+    let terms = groups.iter().map(|group| {
+        let places = Vec::from_iter(group.iter().map(|(_, place)| place));
+        format!("{} for {}", group[0].0, list_at_most(&places, NAMED_MAX))
+    });
     (!groups.is_empty()).then(|| format!("{setting}: {}.", Vec::from_iter(terms).join("; ")))
 }

@@ -257,7 +257,7 @@ impl Example {
 
         let faults = table.faults(finding.cell.experiment);
         Some(Example {
-            fault: if faults.is_empty() { "no fault".into() } else { table.plan.describe(faults) },
+            fault: table.describe(finding.cell.experiment),
             onset: table.plan.onset(faults, scenario.setup.seed.0),
             property: finding.property,
             scenario,

@@ -226,8 +226,7 @@ pub fn missing<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>>
 /// Whether a consumer, or a block that it calls, states the fact or is the store that a request has to reach.
 fn is_reached_behind(run: &Run, consumer: BlockId, goal: &Goal) -> bool {
     let model = &run.system.model;
-    let mut behind = vec![consumer];
-    coverage::follow(model, &mut behind, &|edge| Some((edge.from, edge.to)));
+    let behind = coverage::follow(model, &[consumer], &|edge| Some((edge.from, edge.to)));
     match goal {
         Goal::Fact(name) => (0..).zip(&model.facts).any(|(fact, known)| {
             known == name

@@ -75,11 +75,9 @@ pub fn fallback(site: &Site) -> Sizes {
 
 /// Whether requests fail without a cache, which they use for no lock. A lookup with `via` takes a failure for a miss already.
 fn requires_cache(link: &Link) -> bool {
-    let steps = || link.from.handlers().flat_map(|handler| handler.operation.all_steps());
-    let mut requests = link.from.handlers().flat_map(|handler| handler.requests());
     link.to.is(Kind::Cache)
-        && requests.any(|request| request.block().text == link.to.name())
-        && !steps().any(|step| matches!(step.act, Act::Lease(..)))
+        && link.from.handlers().any(|handler| handler.uses(link.to.name()))
+        && !link.from.steps().any(|step| matches!(step.act, Act::Lease(..)))
 }
 
 /// Whether a caller might do without the block, although the design does not say so.

@@ -160,7 +160,7 @@ pub fn stranded_external<'a>(site: &Site<'a>) -> Option<Part<'a>> {
 
 /// For an operation whose first effect is a write, and whose second is a call that no outbox or transaction can join with it.
 /// A consumer needs no job, because its event comes again. A call that can be declined needs a compensation.
-pub fn sweeper(site: &Site) -> Sizes {
+pub fn sweeper<'a>(site: &Site<'a>) -> Sizes {
     let age = match site.survey.claim {
         // A request waits for up to twice this, which leaves half of the promised time for a backlog.
         Some(
@@ -170,7 +170,7 @@ pub fn sweeper(site: &Site) -> Sizes {
         ) => Duration(within.0 / 5),
         _ => Duration::secs(1),
     };
-    let sizes = |handler: Handler| {
+    let sizes = |handler: Handler<'a>| {
         let events = sequence::of(site.survey, handler);
         let effects = events.iter().filter(|event| event.is_effect).map(|event| event.action);
         let mut effects = effects.filter(|action| !matches!(action, Action::Fact(_)));
@@ -181,11 +181,7 @@ pub fn sweeper(site: &Site) -> Sizes {
         if site.survey.part(callee)?.is(Kind::Broker) || handler.operation.broker.is_some() {
             return None;
         }
-        let links = site.survey.callees(handler.part.name()).into_iter();
-        let keys = links
-            .filter(|link| handler.uses(link.to.name()))
-            .flat_map(|link| site.survey.keys(link));
-        let keys: Edits = keys.collect();
+        let keys: Edits = used(site, handler).flat_map(|link| site.survey.keys(link)).collect();
         let job =
             |age| handler.rewrite(&Rewrite::Sweeper { store: store.into(), age: round(age).0 });
         Some([age, Duration(age.0 / 5)].map(|age| guarded([job(age)], keys.clone())))
@@ -206,9 +202,7 @@ pub fn lacks_compensation(site: &Site) -> bool {
         let reached = site.survey.part(callee).into_iter().flat_map(|part| {
             site.survey.downstream(&[part.name()]).into_iter().map(|link| link.to).chain([part])
         });
-        let mut steps =
-            reached.flat_map(Part::handlers).flat_map(|handler| handler.operation.all_steps());
-        steps.any(|step| matches!(step.act, Act::Reject))
+        reached.flat_map(Part::steps).any(|step| matches!(step.act, Act::Reject))
     };
     workflows(site).any(|handler| {
         let events = sequence::of(site.survey, handler);

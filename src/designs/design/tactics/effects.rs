@@ -47,10 +47,7 @@ impl<'a> Survey<'a> {
 
     /// Whether the design shows no effect of the calls of an edge.
     pub fn is_query(&self, link: &Link<'a>) -> bool {
-        let states_facts = |part: Part| {
-            let mut steps = part.handlers().flat_map(|handler| handler.operation.all_steps());
-            steps.any(|step| step.facts().next().is_some())
-        };
+        let states_facts = |part: Part| part.steps().any(|step| step.facts().next().is_some());
         self.effects(link)
             .iter()
             .all(|effect| effect.to.is(Kind::External) && !states_facts(effect.to))
@@ -82,7 +79,7 @@ impl<'a> Survey<'a> {
             open.extend(self.serving(link.to, None).map(|handler| (link.from, handler)));
         }
         open.extend(link.consumers().map(|handler| (link.from, handler)));
-        for step in link.from.handlers().flat_map(|handler| handler.operation.all_steps()) {
+        for step in link.from.steps() {
             self.follow(link.from, step, Some(link.to.name()), &mut edges, &mut open);
         }
         while let Some((caller, handler)) = open.pop() {
@@ -173,12 +170,12 @@ impl<'a> Survey<'a> {
                 || own.iter().any(|step| step.act.requests().len() > 1);
             has_other_work && !own.iter().any(is_needed)
         };
-        let decides = |step: &&Step| matches!(step.act, Act::Fact(_) | Act::Reject);
+        let decides = |step: &Step| matches!(step.act, Act::Fact(_) | Act::Reject);
 
         link.from.is(Kind::Service)
             && (link.to.is(Kind::Service) || link.to.is(Kind::External))
             && self.is_query(link)
-            && !link.to.handlers().any(|handler| handler.operation.all_steps().iter().any(decides))
+            && !link.to.steps().any(decides)
             && link.from.handlers().filter(|handler| handler.uses(link.to.name())).all(is_spared)
     }
 }

@@ -9,7 +9,7 @@ use super::site::{Site, Sizes, any, guarded, when};
 use super::survey::{Handler, Link, Part, Survey};
 use crate::editor::graph;
 use crate::quantity::Span;
-use crate::text::tree::{Act, Claim, Kind, Step};
+use crate::text::tree::{Act, Claim, Kind, Request, Step};
 
 pub fn prefetch(site: &Site) -> Sizes {
     let workers = site.to.count(keys::WORKERS);
@@ -127,12 +127,9 @@ pub fn backpressure(site: &Site) -> Sizes {
 
 pub fn partition_by_key(site: &Site) -> Sizes {
     let size = |each: u64| {
-        let brokers = site
-            .survey
-            .upstream(&[site.to.name()])
-            .into_iter()
-            .filter(|link| link.from.is(Kind::Broker));
-        let queues = brokers.filter(|link| !link.from.has(keys::PARTITIONS));
+        let upstream = site.survey.upstream(&[site.to.name()]).into_iter();
+        let queues =
+            upstream.filter(|link| link.from.is(Kind::Broker) && !link.from.has(keys::PARTITIONS));
         any(queues
             .map(|link| link.from.set(keys::PARTITIONS, each * link.to.count(keys::REPLICAS))))
     };
@@ -141,12 +138,11 @@ pub fn partition_by_key(site: &Site) -> Sizes {
 
 /// Each way to commit an operation's event with one of its writes. The rules tell which write is the right one.
 fn outboxes<'a>(survey: &Survey<'a>, handler: Handler<'a>) -> Sizes {
-    let is = |name: &str, kind| survey.part(name).is_some_and(|part| part.is(kind));
     let mut stores = graph::distinct(handler.requests().map(|request| &request.block().text));
-    stores.retain(|name| is(name, Kind::Store));
+    stores.retain(|name| survey.is(name, Kind::Store));
 
     let mut sizes = Vec::new();
-    for event in handler.calls().filter(|call| is(&call.block, Kind::Broker)) {
+    for event in handler.calls().filter(|call| survey.is(&call.block, Kind::Broker)) {
         for &store in &stores {
             let moved =
                 handler.rewrite(&Rewrite::Outbox { store: store.clone(), event: event.clone() });
@@ -180,9 +176,8 @@ fn is_owed_before_publishing(survey: &Survey, handler: Handler) -> bool {
     else {
         return false;
     };
-    let is_broker = |name: &str| survey.part(name).is_some_and(|part| part.is(Kind::Broker));
-    let publishes =
-        |step: &Step| step.act.requests().iter().any(|request| is_broker(&request.block().text));
+    let is_event = |request: &Request| survey.is(&request.block().text, Kind::Broker);
+    let publishes = |step: &Step| step.act.requests().into_iter().any(is_event);
     let mut earlier = handler.operation.all_steps().into_iter().take_while(|step| !publishes(step));
     earlier.any(|step| step.facts().any(|fact| fact.text == owed.text))
 }

@@ -10,6 +10,7 @@ use super::calls::{TIMEOUTS, bound_calls, time_out, with_bridge};
 use super::capacity::resize;
 use super::site::{Edits, Site, Sizes, any, guarded, when};
 use super::survey::{Handler, Link, Part, longest, round};
+use crate::editor::graph;
 use crate::text::tables::{Balance, Election, Mode, RetryTo};
 use crate::text::tree::Kind;
 
@@ -100,12 +101,8 @@ pub fn regions(site: &Site) -> Sizes {
     let to = site.to;
     let used = to.block.settings.optional(keys::REGION).unwrap_or_default();
     // The first replica leads, and stays near its callers.
-    let mut names: Vec<&str> = Vec::new();
-    for name in used.iter().chain(site.survey.tree.regions.iter().map(|region| &region.name)) {
-        if !names.contains(&name.text.as_str()) {
-            names.push(&name.text);
-        }
-    }
+    let all = used.iter().chain(site.survey.tree.regions.iter().map(|region| &region.name));
+    let mut names = graph::distinct(all.map(|name| name.text.as_str()));
     names.truncate(to.count(keys::REPLICAS) as usize);
     if used.len() < 2 || names.len() < 3 {
         return Vec::new();

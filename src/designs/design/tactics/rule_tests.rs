@@ -1,7 +1,7 @@
 //! Each rule refuses an edit that breaks it, and no cure offers such an edit for a generated design.
 
 use kernel::time::Duration;
-use language::edit::{self, Edit, Evidence, Problem, Trouble};
+use language::edit::{self, Edit, Problem, Trouble};
 use language::keys;
 use pattern::statistics::Statistics;
 use proptest::prelude::*;
@@ -10,14 +10,12 @@ use proptest::sample::select;
 use super::ADVISER;
 use super::rules::{self, Rule};
 use super::site::Site;
-use super::survey::Survey;
+use super::survey::{NO_RUNS, Survey};
 use crate::model;
 use crate::tests::outcome::{run, scaled};
 use crate::text::tree::Tree;
 
-const NO_RUNS: Evidence = Evidence { property: 0, faulty: &[], failing: &[], healthy: &[] };
-
-fn trouble(problem: Problem, block: &str, caller: Option<&str>) -> Trouble {
+pub fn trouble(problem: Problem, block: &str, caller: Option<&str>) -> Trouble {
     Trouble {
         problem,
         block: block.into(),

@@ -8,13 +8,13 @@
 //! lasts longer.
 
 use kernel::time::Duration;
-use language::edit::{Edit, Effect, Evidence, Rewrite, Target};
+use language::edit::{Edit, Effect, Rewrite, Target};
 use language::keys::{self, key_name};
 use pattern::statistics::Statistics;
 
 use super::sequence::{self, keeps_effects, waits_in_transactions};
 use super::site::Site;
-use super::survey::{Link, Part, Survey};
+use super::survey::{Link, NO_RUNS, Part, Survey};
 use crate::model;
 use crate::text::tables::{Election, Mode, Promote, RetryTo};
 use crate::text::tree::Kind;
@@ -69,10 +69,9 @@ impl Rule {
 pub fn check(site: &Site, edits: &[Edit], edited: &[String]) -> Result<(), Rule> {
     let statements: Vec<&str> = edited.iter().map(String::as_str).collect();
     let (tree, model) = model::read(&statements, &[]).expect("edited statements have been checked");
-    let no_runs = Evidence { property: 0, faulty: &[], failing: &[], healthy: &[] };
     let idle = Statistics::default();
     let change =
-        Change { before: site.survey, after: &Survey::new(&tree, &model, None, &no_runs, &idle) };
+        Change { before: site.survey, after: &Survey::new(&tree, &model, None, &NO_RUNS, &idle) };
 
     // The rules about the steps come first, because they say most about why a cure has no edit.
     let verdicts = [

@@ -2,9 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use language::edit::{Evidence, Problem, Trouble};
+use language::edit::Problem;
 
 use super::ADVISER;
+use super::rule_tests::trouble;
+use super::survey::NO_RUNS;
 
 const DESIGN: &str = "load users open 1/s\n  do api.go\nservice api\n  on go: STEPS\nstore a\nstore b\n\
     external bank\nbroker bus\nservice mailer\n  on bus.placed: read a; write b fact mailed";
@@ -13,11 +15,8 @@ const DESIGN: &str = "load users open 1/s\n  do api.go\nservice api\n  on go: ST
 fn cures(problem: Problem, block: &str, steps: &str) -> BTreeSet<String> {
     let design = DESIGN.replace("STEPS", &steps.replace('\n', "\n    "));
     let lines: Vec<&str> = design.lines().collect();
-    let trouble =
-        Trouble { problem, block: block.into(), caller: None, neighbour: None, operation: None };
-    let no_runs = Evidence { property: 0, faulty: &[], failing: &[], healthy: &[] };
 
-    let cures = (ADVISER.cures)(&lines, &[trouble], &no_runs).into_iter();
+    let cures = (ADVISER.cures)(&lines, &[trouble(problem, block, None)], &NO_RUNS).into_iter();
     cures
         .map(|cure| match cure.obstacle {
             Some(reason) => format!("{}: {reason}", cure.tactic),

@@ -14,7 +14,10 @@ use crate::model::{Model, Store};
 use crate::quantity::{Delay, Span};
 use crate::runtime::failure::Reason;
 use crate::text::settings::{FromValue, Settings};
-use crate::text::tree::{Act, Block, Claim, Kind, Operation, Request, Tree};
+use crate::text::tree::{Act, Block, Claim, Kind, Operation, Request, Step, Tree};
+
+/// For a survey that is only about the structure of a design.
+pub const NO_RUNS: Evidence = Evidence { property: 0, faulty: &[], failing: &[], healthy: &[] };
 
 pub struct Survey<'a> {
     pub tree: &'a Tree,
@@ -87,6 +90,11 @@ impl<'a> Survey<'a> {
 
     pub fn part(&self, name: &str) -> Option<Part<'a>> {
         self.parts.iter().find(|it| it.name() == name).copied()
+    }
+
+    /// Whether the block with a name is of this kind.
+    pub fn is(&self, name: &str, kind: Kind) -> bool {
+        self.part(name).is_some_and(|part| part.is(kind))
     }
 
     pub fn link(&self, from: &str, to: &str) -> Option<&Link<'a>> {
@@ -297,6 +305,11 @@ impl<'a> Part<'a> {
 
     pub fn handlers(self) -> impl Iterator<Item = Handler<'a>> {
         self.block.operations.iter().map(move |operation| Handler { part: self, operation })
+    }
+
+    /// The steps of all its operations.
+    pub fn steps(self) -> impl Iterator<Item = &'a Step> {
+        self.block.operations.iter().flat_map(Operation::all_steps)
     }
 
     /// The edit of a setting. An empty value restores the default.

@@ -27,7 +27,7 @@ const TIMEOUT_MIN: Duration = Duration::millis(100);
 
 /// How long a call can take before one of its callers gives up, or the promise is missed.
 fn allowed<'a>(site: &Site<'a>, link: &Link<'a>) -> Duration {
-    let outer = site.survey.upstream(&[link.from.name()]).into_iter().map(Link::timeout);
+    let outer = site.survey.upstream(link.from.name()).into_iter().map(Link::timeout);
     outer.fold(promised(site), Duration::min)
 }
 

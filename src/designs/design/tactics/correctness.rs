@@ -50,7 +50,7 @@ fn last_hops<'a>(site: &Site<'a>) -> Vec<&'a Link<'a>> {
         recorders
             .extend(own.map(|(_, store)| store.map_or(handler.part.name(), |store| &store.text)));
     }
-    let reached = site.links().chain(survey.downstream(&[site.to.name()]));
+    let reached = site.links().chain(survey.downstream(site.to.name()));
     reached.filter(|link| recorders.contains(&link.to.name())).collect()
 }
 
@@ -200,7 +200,7 @@ pub fn writes_two_systems(site: &Site) -> bool {
 pub fn lacks_compensation(site: &Site) -> bool {
     let can_decline = |callee: &str| {
         let reached = site.survey.part(callee).into_iter().flat_map(|part| {
-            site.survey.downstream(&[part.name()]).into_iter().map(|link| link.to).chain([part])
+            site.survey.downstream(part.name()).into_iter().map(|link| link.to).chain([part])
         });
         reached.flat_map(Part::steps).any(|step| matches!(step.act, Act::Reject))
     };

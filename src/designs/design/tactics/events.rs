@@ -102,7 +102,7 @@ pub fn dead_letters(site: &Site) -> Sizes {
         any(stubborn.map(|link| link.set(keys::RETRIES, most)))
     };
     // Events that fail because of an outage are not poison.
-    let is_outage = site.survey.downstream(&[site.to.name()]).iter().any(|link| link.to.is_faulty);
+    let is_outage = site.survey.downstream(site.to.name()).iter().any(|link| link.to.is_faulty);
     when(!is_outage, [3, 1].map(size))
 }
 
@@ -127,7 +127,7 @@ pub fn backpressure(site: &Site) -> Sizes {
 
 pub fn partition_by_key(site: &Site) -> Sizes {
     let size = |each: u64| {
-        let upstream = site.survey.upstream(&[site.to.name()]).into_iter();
+        let upstream = site.survey.upstream(site.to.name()).into_iter();
         let queues =
             upstream.filter(|link| link.from.is(Kind::Broker) && !link.from.has(keys::PARTITIONS));
         any(queues
@@ -184,7 +184,7 @@ fn is_owed_before_publishing(survey: &Survey, handler: Handler) -> bool {
 
 /// An outbox for an event that a transaction publishes before it commits, and whose consumer reads the block.
 pub fn after_commit(site: &Site) -> Sizes {
-    let readers = site.survey.upstream(&[site.to.name()]);
+    let readers = site.survey.upstream(site.to.name());
     let is_early = |event: &Event| {
         let Action::Call(callee, _) = event.action else { return false };
         event.is_under_lock && readers.iter().any(|link| link.from.name() == callee)

@@ -163,8 +163,8 @@ impl<'b, 'a> Change<'_, 'b, 'a> {
         let Some(cause) = self.after.part(site.to.name()).map(Part::name) else { return false };
         let mut near = vec![site.to.name()];
         near.extend(site.caches().map(Part::name));
-        near.extend(self.after.upstream(&[cause]).iter().map(|link| link.from.name()));
-        near.extend(self.after.downstream(&[cause]).iter().map(|link| link.to.name()));
+        near.extend(self.after.upstream(cause).iter().map(|link| link.from.name()));
+        near.extend(self.after.downstream(cause).iter().map(|link| link.to.name()));
 
         let is_near = |name: &String| near.contains(&name.as_str());
         edits.iter().all(|edit| match &edit.effect {

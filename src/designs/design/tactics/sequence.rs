@@ -292,7 +292,7 @@ impl<'a> Reader<'_, 'a> {
         let Some(link) = self.survey.link(self.handler.part.name(), callee) else { return false };
         let has_result =
             matches!(&step.act, Act::Call { into, via, .. } if into.is_some() || via.is_some());
-        let mut reached = self.survey.downstream(&[callee]).into_iter().chain([link]);
+        let mut reached = self.survey.downstream(callee).into_iter().chain([link]);
         self.survey.is_query(link)
             && (has_result || !reached.any(|link| link.to.is(Kind::External)))
     }

@@ -82,7 +82,7 @@ impl<'a> Site<'a> {
 
     /// The edges of all calls that lead to the block, the nearest first.
     pub fn path(&self) -> impl Iterator<Item = &'a Link<'a>> {
-        self.survey.upstream(&[self.to.name()]).into_iter().filter(|link| !link.is_delivery())
+        self.survey.upstream(self.to.name()).into_iter().filter(|link| !link.is_delivery())
     }
 
     /// Whether the calls end up where there is room for more, so that they may be retried, hedged or sent elsewhere.

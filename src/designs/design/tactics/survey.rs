@@ -111,14 +111,14 @@ impl<'a> Survey<'a> {
         self.links.iter().filter(|it| it.from.name() == name).collect()
     }
 
-    /// The edges on the paths to some blocks, the nearest first.
-    pub fn upstream(&self, names: &[&'a str]) -> Vec<&Link<'a>> {
-        self.walk(names, Survey::callers, |it| it.from)
+    /// The edges on the paths to a block, the nearest first.
+    pub fn upstream(&self, name: &'a str) -> Vec<&Link<'a>> {
+        self.walk(name, Survey::callers, |it| it.from)
     }
 
-    /// The edges on the paths from some blocks, the nearest first.
-    pub fn downstream(&self, names: &[&'a str]) -> Vec<&Link<'a>> {
-        self.walk(names, Survey::callees, |it| it.to)
+    /// The edges on the paths from a block, the nearest first.
+    pub fn downstream(&self, name: &'a str) -> Vec<&Link<'a>> {
+        self.walk(name, Survey::callees, |it| it.to)
     }
 
     /// Whether the calls of an edge go to a block that has no room for more, or lead to one. Sending them again, or to
@@ -127,7 +127,7 @@ impl<'a> Survey<'a> {
         fn calls<'s, 'a>(survey: &'s Survey<'a>, name: &str) -> Vec<&'s Link<'a>> {
             survey.callees(name).into_iter().filter(|link| !link.is_delivery()).collect()
         }
-        let further = self.walk(&[link.to.name()], calls, |link| link.to);
+        let further = self.walk(link.to.name(), calls, |link| link.to);
         let is_exhausted = |link: &Link| {
             link.to.is_exhausted()
                 || link.metrics.errors(&[Reason::PoolTimeout, Reason::RateLimited]) > 0
@@ -137,11 +137,11 @@ impl<'a> Survey<'a> {
 
     fn walk<'s>(
         &'s self,
-        names: &[&'a str],
+        name: &'a str,
         links: fn(&'s Self, &str) -> Vec<&'s Link<'a>>,
         end: fn(&Link<'a>) -> Part<'a>,
     ) -> Vec<&'s Link<'a>> {
-        let (mut names, mut found, mut next) = (graph::distinct(names.to_vec()), Vec::new(), 0);
+        let (mut names, mut found, mut next) = (vec![name], Vec::new(), 0);
         while let Some(name) = names.get(next) {
             for link in links(self, name) {
                 names.extend(Some(end(link).name()).filter(|it| !names.contains(it)));

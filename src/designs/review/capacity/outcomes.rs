@@ -5,8 +5,7 @@
 
 use kernel::action::Ppm;
 use kernel::time::Duration;
-use language::model::{Claim, Model, Objective};
-use language::promises::PromiseId;
+use language::model::{Claim, Model};
 use pattern::statistics::{Histogram, Statistics, outcomes};
 use pattern::telemetry::Reason;
 use serde::{Deserialize, Serialize};
@@ -92,9 +91,13 @@ impl Target {
         let counted = model.promise_ids().filter(|id| !order.ignored.contains(&id.0));
         let mut targets: Vec<Target> = counted
             .filter_map(|id| match model.promise(id)?.claim {
-                Claim::Objective(objective) if objective.rto.is_none() => {
-                    Some(Target::promised(id, objective))
-                }
+                Claim::Objective(objective) if objective.rto.is_none() => Some(Target {
+                    symptom: Symptom::Promise(id.0),
+                    load: objective.load.into(),
+                    within: objective.within,
+                    counts_errors: objective.counts_errors,
+                    budget: MILLION.saturating_sub(objective.share.0.into()),
+                }),
                 _ => None,
             })
             .collect();
@@ -111,16 +114,6 @@ impl Target {
             }
         }
         targets
-    }
-
-    fn promised(id: PromiseId, objective: Objective) -> Target {
-        Target {
-            symptom: Symptom::Promise(id.0),
-            load: objective.load.into(),
-            within: objective.within,
-            counts_errors: objective.counts_errors,
-            budget: MILLION.saturating_sub(objective.share.0.into()),
-        }
     }
 
     /// Whether a run misses it after `done` of its `steps`, however good the rest is.

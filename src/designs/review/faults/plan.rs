@@ -53,7 +53,7 @@ pub struct Plan {
     pub(crate) base: Scenario,
     pub(crate) design: Architecture,
     pub(crate) model: Arc<Model>,
-    names: Names,
+    pub(super) names: Names,
     /// The seed that the scenario states.
     own_seed: u64,
     /// For each property, how long after a fault it can take to show a violation.
@@ -174,10 +174,6 @@ impl Plan {
     /// The name of the block with an index.
     pub fn block_name(&self, block: usize) -> &str {
         &self.design.blocks[block].name
-    }
-
-    pub(super) fn node_name(&self, node: NodeId) -> &str {
-        self.names.of(node)
     }
 
     /// Faults in words: `db0 down and cache slow`.

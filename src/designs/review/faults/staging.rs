@@ -34,8 +34,7 @@ impl Plan {
             format!("between {}", ends.join(" and "))
         };
         let side = |index: usize| {
-            let names =
-                Vec::from_iter(target.sides[index].iter().map(|node| self.node_name(*node)));
+            let names = Vec::from_iter(target.sides[index].iter().map(|node| self.names.of(*node)));
             list_at_most(&names, NAMED_MAX)
         };
         let traffic = Multiplier(fault.traffic).number();

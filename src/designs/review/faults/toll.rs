@@ -118,7 +118,11 @@ pub(super) struct WatchedSim {
 
 impl WatchedSim {
     pub fn new(sim: Box<dyn Sim>, model: &Arc<Model>, watched: Vec<usize>) -> WatchedSim {
-        WatchedSim { sim, effects: Effects::new(Arc::clone(model)), watched }
+        // Only a promise about facts can be broken in more than one way.
+        let keeps_stories = !model.facts.is_empty();
+        let model = Arc::clone(model);
+        let effects = Effects { model, reports: Vec::new(), log: Log::default(), keeps_stories };
+        WatchedSim { sim, effects, watched }
     }
 
     /// A copy that goes on watching only some of the properties.
@@ -198,12 +202,6 @@ pub(super) fn until_counted(
 }
 
 impl Effects {
-    fn new(model: Arc<Model>) -> Effects {
-        // Only a promise about facts can be broken in more than one way.
-        let keeps_stories = !model.facts.is_empty();
-        Effects { model, reports: Vec::new(), log: Log::default(), keeps_stories }
-    }
-
     fn can_be_late(&self, property: usize) -> bool {
         use Facts::*;
         let claim = self.model.promise(PromiseId(property)).map(|promise| &promise.claim);

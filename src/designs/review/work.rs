@@ -53,3 +53,12 @@ pub(crate) fn perform_round<W: Work<Error: std::fmt::Debug>>(work: &mut W, backw
         work.accept(id, W::perform(&order, &scenario).unwrap()).unwrap();
     }
 }
+
+/// Performs rounds of trials until the work is done.
+#[cfg(test)]
+pub(crate) fn finish<W: Work<Error: std::fmt::Debug>>(mut work: W, backwards: bool) -> W {
+    while !work.is_done() {
+        perform_round(&mut work, backwards);
+    }
+    work
+}

@@ -23,10 +23,20 @@ pub fn fill(table: &mut Table, from: usize) {
     }
 }
 
-fn review(design: &str) -> Table {
-    let mut table = Table::new(plan(design, 2));
+/// The table of a design with the results of all single faults.
+pub fn filled(design: &str, seeds: u64) -> Table {
+    let mut table = Table::new(plan(design, seeds));
     fill(&mut table, 0);
     table
+}
+
+/// The experiment whose faults have this description.
+pub fn experiment(table: &Table, faults: &str) -> Option<usize> {
+    table.experiments().find(|experiment| table.describe(*experiment) == faults).expect(faults)
+}
+
+fn review(design: &str) -> Table {
+    filled(design, 2)
 }
 
 fn cell(table: &Table, target: &str, mode: Mode, property: Option<usize>) -> Cell {

@@ -3,6 +3,7 @@
 use super::Findings;
 use super::settings::weaknesses;
 use super::tests::{review, review_with_seeds, titles};
+use crate::faults::tests::experiment;
 
 fn reasons(findings: &Findings) -> Vec<&str> {
     findings.list.iter().map(|finding| finding.why.as_deref().unwrap_or_default()).collect()
@@ -102,9 +103,7 @@ fn the_lag_of_a_dead_follower_does_not_prolong_its_run() {
 store db replicas=3 mode=majority\nedge users -> api timeout=1s retries=1
 edge api -> db timeout=300ms retries=1\npromise 95% of users succeed\n",
     );
-    let is_meant =
-        |index: &usize| table.plan.describe(table.faults(Some(*index))) == "db1 down for good";
-    let runs = table.runs((0..table.size()).find(is_meant)).unwrap();
+    let runs = table.runs(experiment(&table, "db1 down for good")).unwrap();
     assert!(runs.iter().all(|run| run.end < 20_000_000 && run.is_unrepaired));
 }
 

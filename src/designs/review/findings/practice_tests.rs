@@ -5,6 +5,7 @@ use pattern::statistics::{Counted, counters};
 use super::Harm;
 use super::tests::{only, requests, review, titles};
 use crate::faults::Table;
+use crate::faults::tests::experiment;
 use crate::why::Mechanism;
 
 const SHOP: &str = "load buyers open 20/s\n  do shop.order
@@ -15,8 +16,7 @@ edge buyers -> shop timeout=2s\nedge shop -> bank timeout=300ms retries=2\nedge 
 promise charged at most once\npromise acknowledged writes stay in orders\n";
 
 fn breaks(table: &Table, fault: &str) -> bool {
-    let is_meant = |index: &usize| table.plan.describe(table.faults(Some(*index))) == fault;
-    table.cell(Some((0..table.size()).find(is_meant).expect(fault)), None).unwrap().broken > 0
+    table.cell(experiment(table, fault), None).unwrap().broken > 0
 }
 
 #[test]

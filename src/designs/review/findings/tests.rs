@@ -8,7 +8,7 @@ use scenario::Scenario;
 use super::cause::Cause;
 use super::{EarlierReview, Finding, Findings, Harm, TestedCause, explain};
 use crate::faults::Table;
-use crate::faults::tests::{fill, parse, plan};
+use crate::faults::tests::{experiment, filled, parse, plan};
 use crate::need::{self, ALL};
 use crate::trial;
 use crate::why::Mechanism;
@@ -18,8 +18,7 @@ pub(super) fn review(design: &str) -> (Table, Findings) {
 }
 
 pub(super) fn review_with_seeds(design: &str, seeds: u64) -> (Table, Findings) {
-    let mut table = Table::new(plan(design, seeds));
-    fill(&mut table, 0);
+    let table = filled(design, seeds);
     let unexplained = Findings::of(&table);
     let cells = unexplained.unfolded().into_iter().flat_map(Finding::to_explain);
     let reasons =
@@ -175,8 +174,7 @@ fn lost_writes_are_those_that_were_not_shipped() {
         "load users every 100ms\n  do write db[request] 1\nstore db replicas=3 replication=stream lag=1s failover=2s
 edge users -> db timeout=200ms\npromise acknowledged writes stay in db\n",
     );
-    let down = (0..table.size())
-        .find(|index| table.plan.describe(table.faults(Some(*index))) == "db0 down");
+    let down = experiment(&table, "db0 down");
     let size = table.size_of(&table.cell(down, Some(1)).unwrap()).unwrap();
     assert!((9..=11).contains(&size.requests), "{size}");
 }

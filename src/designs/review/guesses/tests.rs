@@ -2,7 +2,7 @@
 
 use super::{apply_answer, run, trials};
 use crate::faults::Table;
-use crate::faults::tests::{fill, parse, plan};
+use crate::faults::tests::{filled, parse, plan};
 use crate::findings::{Basis, Findings};
 
 const SHOP: &str = "load users every 100ms\n  do api.get
@@ -10,15 +10,9 @@ service api workers=200\n  on get: ads.get; read db\nservice ads\n  on get: work
 edge users -> api timeout=1s\nedge api -> db timeout=50ms\nedge api -> ads timeout=50ms
 promise users answered within 500ms for 99%\n";
 
-fn filled(design: &str) -> Table {
-    let mut table = Table::new(plan(design, 1));
-    fill(&mut table, 0);
-    table
-}
-
 /// Takes the trials one at a time and from the end, as no caller does, since their order must not matter.
 fn review(design: &str) -> Findings {
-    let mut table = filled(design);
+    let mut table = filled(design, 1);
     while let Some(trial) = trials(&table).pop() {
         table.record(run(&table.plan, &trial));
     }
@@ -36,7 +30,7 @@ fn questions(findings: &Findings) -> Vec<&str> {
 
 #[test]
 fn a_design_without_guesses_has_no_trials() {
-    let table = filled(SHOP);
+    let table = filled(SHOP, 1);
     let findings = Findings::of(&table);
     assert_eq!(trials(&table), []);
     assert_eq!(titles(&findings, Basis::Stated).len(), findings.list.len());
@@ -47,7 +41,7 @@ fn a_design_without_guesses_has_no_trials() {
 fn a_finding_is_split_by_its_guess_and_each_answer_settles_it() {
     let design = format!("{SHOP}edge api -> ads assumed=call");
     let doubtful = ["ads may be a single point of failure"];
-    assert_eq!(titles(&Findings::of(&filled(&design)), Basis::Untested), doubtful);
+    assert_eq!(titles(&Findings::of(&filled(&design, 1)), Basis::Untested), doubtful);
 
     let findings = review(&design);
     assert_eq!(titles(&findings, Basis::Follows), ["api and db are single points of failure"]);

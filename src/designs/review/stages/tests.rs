@@ -5,7 +5,7 @@ use search::shard::Shard;
 use super::{Review, Settings, Stage};
 use crate::faults::tests::{parse, plan};
 use crate::faults::{Fault, Options, Plan, Size};
-use crate::work::{Work, perform_round};
+use crate::work::{Work, finish, perform_round};
 
 /// The call of `ads` is a guess, and a retry of `pay` charges twice.
 const SHOP: &str = "load users every 200ms\n  do api.order
@@ -61,10 +61,7 @@ fn a_clear_result_needs_one_seed_in_any_shard_but_a_race_gets_all() {
     let seeds = |plan: &Plan| plan.run_sparingly(&fault(plan, "db down")).unwrap().len();
     let shard = Shard { number: 2, count: 20 };
     let settings = Settings { shard, last_stage: Stage::Faults, ..Settings::default() };
-    let mut review = Review::new(&parse(BUSY), settings, None);
-    while !review.is_done() {
-        perform_round(&mut review, true);
-    }
+    let review = finish(Review::new(&parse(BUSY), settings, None), true);
     let table = review.table().unwrap();
     for (index, runs) in
         (0..table.size()).filter_map(|index| Some((index, table.runs(Some(index))?)))
@@ -84,12 +81,6 @@ fn a_preview_puts_the_telling_fault_first_and_changes_no_result() {
     let options = Options { seeds: Some(0..1), outage: None };
     let settings = Settings { options, last_stage: Stage::Faults, ..Settings::default() };
     let begin = |design: &str| Review::new(&parse(design), settings.clone(), None);
-    let finish = |mut review: Review| {
-        while !review.is_done() {
-            perform_round(&mut review, false);
-        }
-        review
-    };
     assert!(begin(SHOP).preview().is_none());
 
     let busy =
@@ -97,14 +88,14 @@ fn a_preview_puts_the_telling_fault_first_and_changes_no_result() {
 external pay\n  on charge: fact charged; work 10ms\nedge api -> pay timeout=100ms retries=1
 promise charged at most once\n";
     let mut led = begin(busy);
-    led.follow(finish(led.preview().unwrap()).table().unwrap().clone());
+    led.follow(finish(led.preview().unwrap(), false).table().unwrap().clone());
     perform_round(&mut led, false);
     let first = led.next().unwrap();
     led.accept(first.id, Review::perform(&first.order, &first.scenario).unwrap()).unwrap();
     assert_eq!(led.progress().unwrap().done, 1);
     assert!(!led.findings().unwrap().list.is_empty());
 
-    assert_eq!(finish(led).findings(), finish(begin(busy)).findings());
+    assert_eq!(finish(led, false).findings(), finish(begin(busy), false).findings());
 }
 
 #[test]

@@ -25,7 +25,7 @@ mod theory;
 use scenario::Scenario;
 
 use super::{Limit, Load, Options, Report, Search};
-use crate::work::{Work, perform_round};
+use crate::work::{Work, finish};
 
 /// Only the limit with all nodes up, from runs that are a tenth as long as usual.
 const QUICK: Options = Options { seed: 0, run_records: 100_000, outages: false, bursts: false };
@@ -36,11 +36,7 @@ fn parse(design: &str) -> Scenario {
 }
 
 fn measure(design: &str, options: Options) -> Report {
-    let mut search = Search::new(&parse(design), options).unwrap();
-    while !search.is_done() {
-        perform_round(&mut search, false);
-    }
-    search.report().clone()
+    finish(Search::new(&parse(design), options).unwrap(), false).report().clone()
 }
 
 fn limit(design: &str) -> Limit {

@@ -10,7 +10,7 @@ use search::shard::Shard;
 use super::case::{Axis, Variation};
 use super::{Attempt, Options, Report, Search};
 use crate::trial;
-use crate::work::{Work, perform_round};
+use crate::work::finish;
 
 macro_rules! broken {
     ($($name:literal),+) => { [$(($name, include_str!(concat!("../broken/", $name, ".faultline")))),+] };
@@ -45,11 +45,7 @@ fn broken(name: &str) -> Scenario {
 
 /// Searches, with the results of each round in their order or in the opposite one.
 fn search(scenario: &Scenario, options: Options, backwards: bool) -> Report {
-    let mut search = Search::new(scenario, options).expect("a design");
-    while !search.is_done() {
-        perform_round(&mut search, backwards);
-    }
-    let report = search.report;
+    let report = finish(Search::new(scenario, options).expect("a design"), backwards).report;
     assert_eq!((&report.error, report.is_complete), (&None, true));
     report
 }

@@ -3,6 +3,7 @@
 use language::edit::Edit;
 
 use super::{BRIEF, changes, parse, search};
+use crate::faults::tests::{experiment, parse as design};
 use crate::faults::{self, Cell, Table};
 use crate::findings::{Findings, covers};
 use crate::fix::case::{Axis, Case, Faults, Variation};
@@ -11,13 +12,9 @@ use crate::fix::job::{Checked, Finding, Job, Order};
 use crate::fix::side_effects::Comparison;
 use crate::fix::{Options, Report, Reviewed, Search, worker};
 use crate::stages::{Review, Settings, Stage};
-use crate::work::{Work, perform_round};
+use crate::work::finish;
 
 const QUICK: Options = Options { runs: 5, budget: 3_000_000, ..BRIEF };
-
-fn design(lines: &str) -> scenario::Scenario {
-    parse(&format!("faultline 3\npattern design\n{lines}\n"))
-}
 
 fn fix(lines: &str) -> Report {
     search(&design(lines), QUICK, false)
@@ -25,11 +22,7 @@ fn fix(lines: &str) -> Report {
 
 fn review(scenario: &scenario::Scenario) -> Table {
     let settings = Settings { last_stage: Stage::Faults, ..Settings::default() };
-    let mut review = Review::new(scenario, settings, None);
-    while !review.is_done() {
-        perform_round(&mut review, false);
-    }
-    review.table().expect("it has run").clone()
+    finish(Review::new(scenario, settings, None), false).table().expect("it has run").clone()
 }
 
 /// Whether some case breaks the last promise of a design.
@@ -88,11 +81,8 @@ fn the_first_finding_of_each_start_has_a_repair() {
 
     for text in starts.chain(drawings) {
         let options = faults::Options { seeds: Some(0..1), ..faults::Options::default() };
-        let mut review =
-            Review::new(&parse(&text), Settings { options, ..Settings::default() }, None);
-        while !review.is_done() {
-            perform_round(&mut review, false);
-        }
+        let settings = Settings { options, ..Settings::default() };
+        let review = finish(Review::new(&parse(&text), settings, None), false);
         let (table, findings) = review.table().zip(review.findings()).expect("it has run");
         let first = &findings.list[0];
 
@@ -100,10 +90,7 @@ fn the_first_finding_of_each_start_has_a_repair() {
         let options = Options { runs: 5, property: Some(first.property), ..Options::default() };
         let mut search = Search::new(&run, options).expect("a design").with_review(table);
         search.pause_at_first(true);
-        while !search.is_done() {
-            perform_round(&mut search, false);
-        }
-        let report = search.report;
+        let report = finish(search, false).report;
         println!("{}: {:?}", first.title, changes(&report));
         assert!(!report.repairs.is_empty(), "{}: {:?}\n{text}", first.title, report.unhelpful);
     }
@@ -228,10 +215,7 @@ fn fix_finding(design: &scenario::Scenario, table: &Table, cell: Cell) -> Report
     let reviewed = Reviewed { design: design.clone(), options: faults::Options::default(), cell };
     let mut search = Search::for_finding(reviewed, table.clone(), QUICK).expect("it has a run");
     search.pause_at_first(true);
-    while !search.is_done() {
-        perform_round(&mut search, false);
-    }
-    search.report
+    finish(search, false).report
 }
 
 /// Under a failing region, the original charges twice too, but its finding has another id.
@@ -261,8 +245,7 @@ edge users -> web timeout=2s\nedge web -> hot timeout=50ms\nedge web -> db timeo
 promise p99 of users < 1s\npromise 99.5% of users succeed",
     );
     let table = review(&design);
-    let is_meant = |index: &usize| table.plan.describe(table.faults(Some(*index))) == "hot slow";
-    let cell = table.broken_by((0..table.size()).find(is_meant))[0];
+    let cell = table.broken_by(experiment(&table, "hot slow"))[0];
 
     let report = fix_finding(&design, &table, cell);
     assert!(changes(&report).concat().contains("queue="), "{:?}", report.unhelpful);
@@ -283,8 +266,7 @@ edge users -> api timeout=2s\nedge api -> db timeout=400ms\nedge api -> events t
 edge events -> mailer timeout=2s\npromise saved => mailed within 20s\npromise acknowledged writes stay in db",
     );
     let table = review(&design);
-    let is_meant = |index: &usize| table.plan.describe(table.faults(Some(*index))) == "db0 slow";
-    let cell = table.broken_by((0..table.size()).find(is_meant))[0];
+    let cell = table.broken_by(experiment(&table, "db0 slow"))[0];
 
     let report = fix_finding(&design, &table, cell);
     assert!(changes(&report).concat().contains("outbox"), "{:?}", report.unhelpful);
@@ -333,8 +315,7 @@ fn a_new_review_lacks_each_repaired_finding_and_has_no_other_than_those_announce
 
 /// The search for the run in which a fault of a review breaks a property.
 fn fix_fault(table: &Table, fault: &str, property: usize) -> Report {
-    let index =
-        (0..table.size()).find(|index| table.plan.describe(table.faults(Some(*index))) == fault);
+    let index = experiment(table, fault);
     let (run, _) = table.example(&table.cell(index, Some(property)).unwrap()).unwrap();
     search(&run, Options { property: Some(property), ..QUICK }, false)
 }
@@ -372,9 +353,7 @@ fn a_finished_review_saves_runs_and_a_paused_search_resumes() {
             Search::new(&scenario, QUICK).unwrap().with_review(&review(&design(lines)));
         for pauses in [true, false] {
             search.pause_at_first(pauses);
-            while !search.is_done() {
-                perform_round(&mut search, false);
-            }
+            search = finish(search, false);
             assert_eq!(search.report.repairs[0].is_final, !pauses);
         }
         search.report

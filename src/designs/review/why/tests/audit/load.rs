@@ -7,7 +7,6 @@ use pattern::statistics::Phase;
 use pattern::telemetry::{Activity, Change, Effect, OperationKind, Reason};
 
 use super::log::Entry;
-use super::state::has_died;
 use super::{Auditor, Check, require, share, tally};
 use crate::why::evidence::*;
 
@@ -15,17 +14,24 @@ pub fn is_work(activity: Activity) -> bool {
     matches!(activity, Activity::Working | Activity::Sleeping)
 }
 
+/// When a call ends, and whether it fails.
+fn failure(call: &Entry) -> (Time, bool) {
+    (call.end, call.error.is_some())
+}
+
 impl Auditor<'_> {
     /// Whether a node is in a state at a time.
     fn is(&self, node: NodeId, state: Impairment, at: Time) -> bool {
-        let actions = || {
-            self.case
-                .scenario
-                .setup
-                .actions
-                .iter()
-                .filter(|timed| timed.at <= at)
-                .map(|timed| &timed.action)
+        let setup = &self.case.scenario.setup;
+        let actions = |until| {
+            setup.actions.iter().filter(move |timed| timed.at <= until).map(|timed| &timed.action)
+        };
+        let is_paused =
+            |action: &Action| matches!(action, Action::Pause(nodes) if nodes.contains(&node));
+        let is_slowed =
+            |action: &Action| matches!(action, Action::Slow(nodes, _) if nodes.contains(&node));
+        let spares_network = |action: &Action| {
+            matches!(action, Action::Input(..) | Action::Crash(_) | Action::Restart(_))
         };
         let is_told = |word: &str| {
             self.log.status(node, None, at).faults.iter().any(|fault| fault.starts_with(word))
@@ -33,23 +39,11 @@ impl Auditor<'_> {
         match state {
             Impairment::Down => self.log.is_down(node, at),
             Impairment::Dead => self.log.status(node, None, at).phase == Phase::Crashed,
-            Impairment::Paused => actions()
-                .any(|action| matches!(action, Action::Pause(nodes) if nodes.contains(&node))),
-            Impairment::Slow => {
-                is_told("latency")
-                    || actions().any(
-                        |action| matches!(action, Action::Slow(nodes, _) if nodes.contains(&node)),
-                    )
-            }
+            Impairment::Paused => actions(at).any(is_paused),
+            Impairment::Slow => is_told("latency") || actions(at).any(is_slowed),
             Impairment::Failing => is_told("errors"),
             Impairment::Unreached => {
-                self.case.scenario.setup.network.loss.0 > 0
-                    || self.case.scenario.setup.actions.iter().any(|timed| {
-                        !matches!(
-                            timed.action,
-                            Action::Input(..) | Action::Crash(_) | Action::Restart(_)
-                        )
-                    })
+                setup.network.loss.0 > 0 || !actions(Time::NEVER).all(spares_network)
             }
         }
     }
@@ -58,30 +52,23 @@ impl Auditor<'_> {
         let log = &self.log;
         match *calls {
             Calls::Many { edge, request, calls, pace } => {
-                let own = || log.calls(edge).filter(|call| call.request == Some(request));
-                let like = |call: &Entry| {
-                    own()
-                        .filter(|other| {
-                            other.parent == call.parent
-                                && (pace != Pace::Parallel || other.start == call.start)
-                        })
-                        .count()
+                let own = || log.calls_along(edge, request);
+                let are_alike = |call: &Entry, other: &Entry| {
+                    other.parent == call.parent
+                        && (pace != Pace::Parallel || other.start == call.start)
                 };
-                require!(own().any(|call| like(call) == calls));
+                require!(
+                    own().any(|call| own().filter(|other| are_alike(call, other)).count() == calls)
+                );
             }
             Calls::TimedOut { edge, request, after, is_deadline } => {
                 let error = Some(if is_deadline { Reason::Deadline } else { Reason::Timeout });
-                let mut sends = log
-                    .calls(edge)
-                    .filter(|call| call.request == Some(request))
-                    .flat_map(|call| &call.sends);
+                let mut sends = log.calls_along(edge, request).flat_map(|call| &call.sends);
                 require!(sends.any(|send| send.at + after == at
                     && (send.error == error || send.error == Some(Reason::Redirected))));
-                require!(is_deadline || self.case.system.policy(edge).unwrap().timeout == after);
+                require!(is_deadline || self.timeout(edge) == after);
             }
-            Calls::Failed { edge, failed } => {
-                share(log.calls(edge).map(|call| (call.end, call.error.is_some())), failed)?
-            }
+            Calls::Failed { edge, failed } => share(log.calls(edge).map(failure), failed)?,
             Calls::Errors { block, failed } => {
                 share(
                     log.served(block).map(|entry| (entry.end, entry.error == Some(Reason::Error))),
@@ -90,25 +77,23 @@ impl Auditor<'_> {
                 require!(failed.part > 0);
             }
             Calls::Rejected { node, ref operation, reason, .. } => {
-                require!(log.at(node).any(|entry| entry.operation == *operation
-                    && (entry.end, entry.error) == (at, Some(reason))));
-            }
-            Calls::HeldBack { edge, reason } => {
                 require!(
-                    log.all_calls(edge).any(|call| (call.end, call.error) == (at, Some(reason)))
+                    log.at(node)
+                        .any(|entry| entry.operation == *operation && entry.fails(at, reason))
                 );
             }
+            Calls::HeldBack { edge, reason } => {
+                require!(log.all_calls(edge).any(|call| call.fails(at, reason)));
+            }
             Calls::NoPrimary { edge } => {
-                let mut sends = log.all_calls(edge).flat_map(|call| &call.sends);
-                require!(sends.any(|send| send.end == at
+                require!(log.sends(edge).any(|send| send.end == at
                     && matches!(send.error, Some(Reason::Unavailable | Reason::Redirected))));
             }
             Calls::Silent { edge, node, state, outage } => {
-                let mut sends = log.all_calls(edge).flat_map(|call| &call.sends);
                 let is_unanswered = |end: Time, error: Option<Reason>| {
                     end > self.case.symptom.at || error.is_some() || state == Impairment::Paused
                 };
-                require!(sends.any(|send| send.to == node
+                require!(log.sends(edge).any(|send| send.to == node
                     && send.end >= at
                     && is_unanswered(send.end, send.error)));
                 require!(self.is(node, state, at));
@@ -117,11 +102,9 @@ impl Auditor<'_> {
                         require!(log.nodes(edge.to).all(|other| !log.is_serving(other, seen)));
                     }
                     Outage::AwaitsFailover(seen) => {
-                        let peers = self.case.system.peers(node).filter(|peer| *peer != node);
-                        require!(
-                            peers.into_iter().all(|peer| log.is_down(peer, seen)
-                                || !log.status(peer, None, seen).leads)
-                        );
+                        let mut others = self.case.system.peers(node).filter(|peer| *peer != node);
+                        let leads = |peer| log.status(peer, None, seen).leads;
+                        require!(others.all(|peer| log.is_down(peer, seen) || !leads(peer)));
                     }
                     Outage::NoMajority { seen, up } => {
                         let peers = || self.case.system.peers(node);
@@ -134,21 +117,14 @@ impl Auditor<'_> {
                 }
             }
             Calls::Routed { edge, node, state, share: stated } => {
-                share(
-                    log.calls(edge)
-                        .flat_map(|call| &call.sends)
-                        .map(|send| (send.at, send.to == node)),
-                    stated,
-                )?;
+                let sends = log.calls(edge).flat_map(|call| &call.sends);
+                share(sends.map(|send| (send.at, send.to == node)), stated)?;
                 require!(0 < stated.part && stated.part <= stated.whole);
                 require!(self.is(node, state, at));
             }
             Calls::DownMidCall { node, .. } => {
                 require!(log.changes_at(node, at, Change::Down));
-                require!(
-                    log.at(node)
-                        .any(|entry| (entry.end, entry.error) == (at, Some(Reason::Crashed)))
-                );
+                require!(log.at(node).any(|entry| entry.fails(at, Reason::Crashed)));
             }
             Calls::Network { edge, request, leg, .. } => {
                 let calls = log.all_calls(edge).filter(|call| call.request.unwrap_or(0) == request);
@@ -188,20 +164,16 @@ impl Auditor<'_> {
                 }
             }
             Calls::WaitsFor { ref path, request } => {
-                for pair in path.windows(2) {
-                    let edge = Edge { from: pair[0], to: pair[1] };
-                    require!(
-                        log.all_calls(edge)
-                            .any(|call| call.request.unwrap_or(0) == request
-                                && call.parent.is_some())
-                    );
+                for &[from, to] in path.array_windows() {
+                    let mut calls = log.calls_of(request).filter(|call| call.block == from);
+                    require!(calls.any(|call| call.calls(to) && call.parent.is_some()));
                 }
             }
             Calls::AwaitsOriginal { block, request, is_orphaned } => {
                 let own = || log.served(block).filter(|entry| entry.request == Some(request));
                 require!(own().any(|entry| entry.start == at));
                 require!(match is_orphaned {
-                    true => own().any(|entry| entry.start < at && has_died(entry)),
+                    true => own().any(|entry| entry.start < at && entry.has_died()),
                     false => own().filter(|entry| entry.is_open(at)).count() > 1,
                 });
             }
@@ -224,11 +196,8 @@ impl Auditor<'_> {
     pub(super) fn demand(&self, demand: &Demand, at: Time) -> Check {
         let log = &self.log;
         let sent = |call: &Entry| -> Vec<Time> {
-            call.sends
-                .iter()
-                .filter(|send| send.error != Some(Reason::Redirected))
-                .map(|send| send.at)
-                .collect()
+            let attempts = call.sends.iter().filter(|send| send.error != Some(Reason::Redirected));
+            attempts.map(|send| send.at).collect()
         };
         match *demand {
             Demand::Retries { edge, calls, attempts, .. } => {
@@ -239,32 +208,21 @@ impl Auditor<'_> {
                 );
             }
             Demand::Redeliveries { edge, overdue, .. } => {
-                let timeout = self.case.system.policy(edge).unwrap().timeout;
-                let jobs = self.consumed(edge);
-                share(
-                    jobs.map(|job| (job.start + timeout, job.end > job.start + timeout)),
-                    overdue,
-                )?;
+                let timeout = self.timeout(edge);
+                let expiry = |job: &Entry| (job.start + timeout, job.end > job.start + timeout);
+                share(self.consumed(edge).map(expiry), overdue)?;
             }
             Demand::Misses(ref misses) => {
                 let lookups = || {
                     log.calls(Edge { from: misses.edge.from, to: misses.cache })
                         .filter(|call| call.is(OperationKind::Get))
                 };
+                let hit = |call: &Entry| (call.end, call.error.is_none() && !call.is_miss);
                 for stated in [misses.hits].into_iter().chain(misses.usual) {
-                    share(
-                        lookups().map(|call| (call.end, call.error.is_none() && !call.is_miss)),
-                        stated,
-                    )?;
+                    share(lookups().map(hit), stated)?;
                 }
-                share(
-                    lookups().map(|call| (call.end, call.error.is_some())),
-                    misses.failed_lookups,
-                )?;
-                share(
-                    log.calls(misses.edge).map(|call| (call.end, call.error.is_some())),
-                    misses.failed_fills,
-                )?;
+                share(lookups().map(failure), misses.failed_lookups)?;
+                share(log.calls(misses.edge).map(failure), misses.failed_fills)?;
             }
             Demand::Stampede { edge, cache, seen, calls, keys } => {
                 let open = log.calls(edge).filter(|call| call.is_open(seen));
@@ -282,12 +240,8 @@ impl Auditor<'_> {
                 require!(found.len(), keys);
             }
             Demand::Conflicts { edge, conflicts, .. } => {
-                tally(
-                    log.calls(edge)
-                        .filter(|call| call.error == Some(Reason::Conflict))
-                        .map(|call| call.end),
-                    conflicts,
-                )?;
+                let failed = log.calls(edge).filter(|call| call.error == Some(Reason::Conflict));
+                tally(failed.map(|call| call.end), conflicts)?;
             }
             Demand::Surge { edge, now, before, .. } => {
                 tally(log.served(edge.from).map(|request| request.start), now)?;
@@ -312,12 +266,8 @@ impl Auditor<'_> {
                     HotSpot::Row => entry.is(OperationKind::Write) || entry.is(OperationKind::Lock),
                     _ => !entry.is(OperationKind::Commit),
                 };
-                share(
-                    log.served(block)
-                        .filter(counts)
-                        .map(|entry| (entry.start, entry.key == Some(key))),
-                    stated,
-                )?;
+                let counted = log.served(block).filter(counts);
+                share(counted.map(|entry| (entry.start, entry.key == Some(key))), stated)?;
             }
             Demand::Uneven { node, share: stated, .. } => {
                 let requests =
@@ -332,8 +282,7 @@ impl Auditor<'_> {
         let log = &self.log;
         let dies = |node| log.changes_at(node, at, Change::Process(Phase::Crashed));
         let refuses = |edge, node| {
-            let mut sends = log.all_calls(edge).flat_map(|call| &call.sends);
-            sends.any(|send| {
+            log.sends(edge).any(|send| {
                 send.to == node
                     && send.end >= at
                     && matches!(send.error, Some(Reason::Refused | Reason::Reset))
@@ -359,35 +308,24 @@ impl Auditor<'_> {
             }
             Processes::Crashes { node, request, times, until, ref watchdog, .. } => {
                 let has_failed = |(block, probe): &(usize, _)| {
-                    log.of_request(request).any(|call| {
-                        call.block == *block && call.operation == *probe && call.error.is_some()
-                    })
+                    log.of_request_at(request, *block)
+                        .any(|call| call.operation == *probe && call.error.is_some())
                 };
                 require!(watchdog.iter().all(has_failed));
-                let crashes: Vec<_> = log
-                    .effects_of(request)
-                    .filter(|(.., effect)| **effect == Effect::Crashed)
-                    .collect();
-                require!(
-                    crashes.iter().filter(|(time, ..)| (at..=until).contains(time)).count()
-                        == times
-                        || request == 0
-                );
+                let crashes = log.effects_of(request).filter(|(time, _, effect)| {
+                    **effect == Effect::Crashed && (at..=until).contains(time)
+                });
+                require!(crashes.count() == times || request == 0);
                 require!(dies(node));
             }
             Processes::Sent { load, request } => {
-                require!(
-                    log.of_request(request).any(|entry| (entry.block, entry.start) == (load, at))
-                );
+                require!(log.of_request_at(request, load).any(|entry| entry.start == at));
             }
             Processes::OutOfMemory { node } => {
                 let memory =
                     self.case.system.model.block_of(node).supervision.memory.ok_or("no limit")?;
-                require!(
-                    dies(node)
-                        && memory
-                            .is_exceeded_by(log.at(node).filter(|entry| entry.end == at).count())
-                );
+                let ended = log.at(node).filter(|entry| entry.end == at).count();
+                require!(dies(node) && memory.is_exceeded_by(ended));
             }
             Processes::Liveness { node, probe } => {
                 require!(dies(node));
@@ -406,24 +344,23 @@ impl Auditor<'_> {
                     log.all_calls(edge)
                         .any(|call| call.end >= at && call.error == Some(Reason::Unhealthy))
                 );
-                require!(log.nodes(edge.to).any(|node| log.changes_at(
-                    node,
-                    at,
-                    Change::Announced(false)
-                )));
+                require!(log.changes_in(edge.to, at, Change::Announced(false)));
             }
             Processes::Ejected { edge, unhealthy, ready } => {
                 let health = Change::Health { callee: edge.to as u8, unhealthy, ready };
-                require!(log.nodes(edge.from).any(|node| log.changes_at(node, at, health)));
+                require!(log.changes_in(edge.from, at, health));
             }
             Processes::ScaledIn { from, to, load, .. } => {
-                let mut decisions = log
-                    .changes
-                    .iter()
-                    .filter(|seen| seen.at >= at)
-                    .map(|seen| (seen.at, seen.what));
-                require!(decisions.clone().any(|(time, change)| time == at && matches!(change, Change::Scaled { from: old, load: signal, .. } if (old, signal) == (from, load))));
-                require!(to < from && decisions.any(|(_, change)| matches!(change, Change::Scaled { to: new, .. } if new == to)));
+                let mut decisions = log.changes.iter().filter_map(|seen| match seen.what {
+                    Change::Scaled { from, to, load } => Some((seen.at, from, to, load)),
+                    _ => None,
+                });
+                require!(
+                    decisions
+                        .clone()
+                        .any(|(time, old, _, signal)| (time, old, signal) == (at, from, load))
+                );
+                require!(to < from && decisions.any(|(time, _, new, _)| time >= at && new == to));
             }
             Processes::NotScaledOut { block, seen, serving, .. } => {
                 require!(
@@ -441,19 +378,11 @@ impl Auditor<'_> {
                 let is_used =
                     |node| log.at(node).any(|entry| entry.request.is_some() && entry.start <= seen);
                 require!(nodes.iter().all(|node| is_used(*node) && !log.is_serving(*node, seen)));
-                require!(
-                    self.case
-                        .system
-                        .peers(nodes[0])
-                        .filter(|peer| is_used(*peer)
-                            && !nodes.contains(peer)
-                            && matches!(
-                                log.status(*peer, None, seen).phase,
-                                Phase::Ready | Phase::Draining
-                            ))
-                        .count(),
-                    left
-                );
+                let is_up = |node| {
+                    matches!(log.status(node, None, seen).phase, Phase::Ready | Phase::Draining)
+                };
+                let others = self.case.system.peers(nodes[0]).filter(|peer| !nodes.contains(peer));
+                require!(others.filter(|peer| is_used(*peer) && is_up(*peer)).count(), left);
             }
         }
         Ok(())

@@ -13,7 +13,7 @@ use run::Sim;
 use scenario::Scenario;
 
 use crate::trial;
-use crate::why::evidence::Edge;
+use crate::why::evidence::{Edge, Window};
 
 /// A call, or what a node has received.
 pub struct Entry {
@@ -81,6 +81,34 @@ impl Entry {
 
     pub fn is(&self, kind: OperationKind) -> bool {
         self.operation.kind() == kind
+    }
+
+    /// Whether it is a call of this block.
+    pub fn calls(&self, block: usize) -> bool {
+        self.is_call() && usize::from(self.operation.block()) == block
+    }
+
+    pub fn fails(&self, at: Time, reason: Reason) -> bool {
+        (self.end, self.error) == (at, Some(reason))
+    }
+
+    pub fn has_died(&self) -> bool {
+        matches!(self.error, Some(Reason::Crashed | Reason::Reset))
+    }
+
+    /// Whether it gets a lease at a time.
+    pub fn acquires(&self, at: Time) -> bool {
+        self.is(OperationKind::Acquire) && (self.end, self.error) == (at, None)
+    }
+
+    /// When it first got a member of a pool.
+    pub fn got(&self, pool: Pool) -> Option<Time> {
+        self.took.iter().find(|(_, of)| *of == pool).map(|(at, _)| *at)
+    }
+
+    /// For how many microseconds of a window it is open.
+    pub fn overlap(&self, window: Window) -> u64 {
+        self.end.min(window.to).since(self.start.max(window.from)).0
     }
 
     /// The time between two moments that goes to some activities.
@@ -190,11 +218,12 @@ impl<'a> Log<'a> {
                     _ => None,
                 };
                 if error.is_some() {
-                    let open = self
-                        .entries
+                    let is_open =
+                        |entry: &&mut Entry| entry.node == node && entry.end == Time::NEVER;
+                    self.entries
                         .iter_mut()
-                        .filter(|entry| entry.node == node && entry.end == Time::NEVER);
-                    open.for_each(|entry| entry.close(at, error));
+                        .filter(is_open)
+                        .for_each(|entry| entry.close(at, error));
                 }
                 self.changes.push(Seen { at, node, block, what: change });
             }
@@ -204,11 +233,11 @@ impl<'a> Log<'a> {
             | Event::Entered { span, .. }
             | Event::Took { span, .. }
             | Event::Ended { span, .. } => {
-                let entry = index(span).map(|index| &mut self.entries[index]);
-                entry
-                    .filter(|entry| entry.end == Time::NEVER)
-                    .into_iter()
-                    .for_each(|entry| update(entry, at, &event));
+                if let Some(index) = index(span)
+                    && self.entries[index].end == Time::NEVER
+                {
+                    update(&mut self.entries[index], at, &event);
+                }
             }
         }
     }
@@ -228,10 +257,17 @@ impl<'a> Log<'a> {
 
     /// The same with health checks.
     pub fn all_calls(&self, edge: Edge) -> impl Iterator<Item = &Entry> {
-        let calls = self.entries.iter().filter(|entry| entry.is_call());
-        calls.filter(move |call| {
-            call.block == edge.from && usize::from(call.operation.block()) == edge.to
-        })
+        self.entries.iter().filter(move |call| call.block == edge.from && call.calls(edge.to))
+    }
+
+    /// Those of one request.
+    pub fn calls_along(&self, edge: Edge, request: u32) -> impl Iterator<Item = &Entry> {
+        self.all_calls(edge).filter(move |call| call.request == Some(request))
+    }
+
+    /// What is sent along an edge, also for health checks.
+    pub fn sends(&self, edge: Edge) -> impl Iterator<Item = &Send> {
+        self.all_calls(edge).flat_map(|call| &call.sends)
     }
 
     /// What a block has received for requests.
@@ -251,6 +287,16 @@ impl<'a> Log<'a> {
         self.entries.iter().filter(move |entry| entry.request.unwrap_or(0) == request)
     }
 
+    /// Those that are calls.
+    pub fn calls_of(&self, request: u32) -> impl Iterator<Item = &Entry> {
+        self.of_request(request).filter(|entry| entry.is_call())
+    }
+
+    /// Those of a block.
+    pub fn of_request_at(&self, request: u32, block: usize) -> impl Iterator<Item = &Entry> {
+        self.of_request(request).filter(move |entry| entry.block == block)
+    }
+
     pub fn parent(&self, entry: &Entry) -> Option<&Entry> {
         entry.parent.map(|index| &self.entries[index])
     }
@@ -259,6 +305,11 @@ impl<'a> Log<'a> {
         self.entries.iter().filter(move |child| {
             self.parent(child).is_some_and(|parent| std::ptr::eq(parent, entry))
         })
+    }
+
+    /// The children of an entry's parent.
+    pub fn siblings<'s>(&'s self, entry: &Entry) -> impl Iterator<Item = &'s Entry> {
+        self.parent(entry).into_iter().flat_map(|parent| self.children(parent))
     }
 
     /// The effects of a request, each with its time and its node.
@@ -271,14 +322,24 @@ impl<'a> Log<'a> {
         self.changes.iter().any(|seen| (seen.node, seen.at, seen.what) == (node, at, change))
     }
 
+    /// The same for any node of a block.
+    pub fn changes_in(&self, block: usize, at: Time, change: Change) -> bool {
+        self.nodes(block).any(|node| self.changes_at(node, at, change))
+    }
+
+    /// The changes by which a node becomes the primary or the leader.
+    pub fn takeovers(&self) -> impl Iterator<Item = &Seen<Change>> {
+        self.changes
+            .iter()
+            .filter(|seen| matches!(seen.what, Change::Promoted | Change::Leads { .. }))
+    }
+
     /// Whether the machine of a node is down after all that happens at a time.
     pub fn is_down(&self, node: NodeId, at: Time) -> bool {
-        let power =
-            self.changes.iter().filter(|seen| matches!(seen.what, Change::Down | Change::Up));
-        power
-            .rev()
-            .find(|seen| seen.node == node && seen.at <= at)
-            .is_some_and(|seen| seen.what == Change::Down)
+        let own = self.changes.iter().filter(|seen| seen.node == node && seen.at <= at);
+        let last =
+            own.map(|seen| seen.what).rfind(|what| matches!(what, Change::Down | Change::Up));
+        last == Some(Change::Down)
     }
 
     /// What the counters say of a node at a time: of its own work, or of its calls of a block.

@@ -9,14 +9,14 @@ mod log;
 mod pools;
 mod state;
 
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
 use scenario::Scenario;
 
 use super::{designs, parse, reviews, stories};
 use crate::faults::{Options, Plan};
 use crate::why::case::Case;
 use crate::why::diagnosis::Diagnosis;
-use crate::why::evidence::{Calls, Demand, Evidence, Finding, Pools, Share, Tally};
+use crate::why::evidence::{Calls, Demand, Edge, Evidence, Finding, Pools, Share, Tally};
 use crate::why::recording::horizon;
 use crate::why::{broken, chain};
 use log::Log;
@@ -48,17 +48,13 @@ struct Auditor<'a> {
 }
 
 fn tally(times: impl Iterator<Item = Time>, stated: Tally) -> Check {
-    require!(
-        times.filter(|at| stated.window.from <= *at && *at <= stated.window.to).count(),
-        stated.count
-    );
+    require!(times.filter(|at| stated.window.contains(*at)).count(), stated.count);
     Ok(())
 }
 
 /// Checks a share of things, each with its time and with whether it counts.
 fn share(things: impl Iterator<Item = (Time, bool)>, stated: Share) -> Check {
-    let within: Vec<_> =
-        things.filter(|(at, _)| stated.window.from <= *at && *at <= stated.window.to).collect();
+    let within: Vec<_> = things.filter(|(at, _)| stated.window.contains(*at)).collect();
     require!(within.len(), stated.whole);
     require!(within.iter().filter(|(_, counts)| *counts).count(), stated.part);
     Ok(())
@@ -67,6 +63,10 @@ fn share(things: impl Iterator<Item = (Time, bool)>, stated: Share) -> Check {
 impl<'a> Auditor<'a> {
     fn new(case: &'a Case) -> Auditor<'a> {
         Auditor { case, log: Log::of(&case.scenario, horizon(case)), horizon: horizon(case) }
+    }
+
+    fn timeout(&self, edge: Edge) -> Duration {
+        self.case.system.policy(edge).unwrap().timeout
     }
 
     fn check(&self, Finding { at, evidence }: &Finding) -> Check {
@@ -102,12 +102,10 @@ impl Audit {
         let diagnosis = Diagnosis::of(&case).unwrap();
         let auditor = Auditor::new(&case);
         for finding in &diagnosis.findings {
-            let mistake = auditor.check(finding).err();
-            self.mistakes.extend(
-                mistake.map(|mistake| {
-                    format!("{name}, property {property}: {mistake}\n  {finding:?}")
-                }),
-            );
+            if let Err(mistake) = auditor.check(finding) {
+                self.mistakes
+                    .push(format!("{name}, property {property}: {mistake}\n  {finding:?}"));
+            }
             if matches!(finding.evidence, Evidence::Unknown(_)) {
                 self.unknown.push(format!("{name}, property {property}"));
             }
@@ -125,12 +123,9 @@ impl Audit {
         for fault in plan.faults.iter().skip(offset % every).step_by(every) {
             let faults = std::slice::from_ref(fault);
             let run = plan.run_seed(faults, 0).unwrap();
-            for (property, _) in &run.broken {
-                self.run(
-                    &format!("{name}, {}", plan.describe(faults)),
-                    &plan.scenario_for(faults, &run, *property),
-                    *property,
-                );
+            let name = format!("{name}, {}", plan.describe(faults));
+            for &(property, _) in &run.broken {
+                self.run(&name, &plan.scenario_for(faults, &run, property), property);
             }
         }
     }
@@ -210,10 +205,9 @@ fn the_evidence_for_all_red_cells_of_all_designs_is_true() {
     for (index, (name, scenario)) in all_designs().iter().enumerate() {
         let known = audit.mistakes.len();
         if (index + nth).is_multiple_of(every) {
-            broken(scenario)
-                .unwrap()
-                .into_iter()
-                .for_each(|property| audit.run(name, scenario, property));
+            for property in broken(scenario).unwrap() {
+                audit.run(name, scenario, property);
+            }
         }
         audit.cells(name, scenario, every, index * 7 + nth);
         println!("{name}: {} chains so far", audit.chains);

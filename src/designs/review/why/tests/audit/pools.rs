@@ -16,17 +16,10 @@ fn is_lock(activity: Activity) -> bool {
 impl Auditor<'_> {
     /// How many wait for a pool of a node.
     fn waiting(&self, node: NodeId, pool: Pool, at: Time) -> usize {
-        let stints = self
-            .log
-            .entries
-            .iter()
-            .filter(|entry| entry.node == node)
-            .flat_map(|entry| &entry.stints);
-        stints
-            .filter(|stint| {
-                stint.activity == Activity::Queued(pool) && stint.from <= at && at < stint.to
-            })
-            .count()
+        let own = self.log.entries.iter().filter(|entry| entry.node == node);
+        let open =
+            own.flat_map(|entry| &entry.stints).filter(|stint| stint.from <= at && at < stint.to);
+        open.filter(|stint| stint.activity == Activity::Queued(pool)).count()
     }
 
     pub(super) fn pools(&self, pools: &Pools, at: Time) -> Check {
@@ -61,15 +54,9 @@ impl Auditor<'_> {
                 }
             }
             Pools::Bystander { ref operation, callee, .. } => {
-                let calls = log
-                    .entries
-                    .iter()
-                    .filter(|call| call.is_call() && usize::from(call.operation.block()) == callee);
-                require!(
-                    calls
-                        .filter_map(|call| log.parent(call))
-                        .all(|user| user.operation != *operation)
-                );
+                let calls = log.entries.iter().filter(|call| call.calls(callee));
+                let mut users = calls.filter_map(|call| log.parent(call));
+                require!(users.all(|user| user.operation != *operation));
             }
         }
         Ok(())
@@ -133,10 +120,8 @@ impl Auditor<'_> {
             };
             all.into_iter().filter(|entry| is_whole_block || entry.node == node)
         };
-        let took = |entry: &Entry| entry.took.iter().find(|(_, of)| *of == pool).map(|(at, _)| *at);
-        let is_done = |entry: &&Entry| match entry.error {
-            Some(Reason::Crashed | Reason::Reset) => false,
-            error => error.is_none() || took(entry).is_some(),
+        let is_done = |entry: &&Entry| {
+            !entry.has_died() && (entry.error.is_none() || entry.got(pool).is_some())
         };
         tally(entries().map(|entry| entry.start), full.flow.arrived)?;
         tally(entries().filter(is_done).map(|entry| entry.end), full.flow.completed)?;
@@ -156,7 +141,7 @@ impl Auditor<'_> {
             .filter(is_done)
             .filter(|entry| full.flow.completed.window.contains(entry.end));
         let holds: Vec<u64> =
-            done.filter_map(|entry| Some(entry.end.since(took(entry)?).0)).collect();
+            done.filter_map(|entry| Some(entry.end.since(entry.got(pool)?).0)).collect();
         require!(
             full.hold.is_none_or(|hold| hold.0 == holds.iter().sum::<u64>() / holds.len() as u64)
         );
@@ -166,8 +151,6 @@ impl Auditor<'_> {
     /// The share of time is recounted for threads, and only bounded for connections, which pass between spans.
     fn holders(&self, full: &FullPool) -> Check {
         let (log, Holders { block, wait, percent, window }) = (&self.log, full.holders);
-        let overlap =
-            |entry: &Entry| entry.end.min(window.to).since(entry.start.max(window.from)).0;
         let is_such = |activity: Activity| match wait {
             Wait::Queue(pool) => activity == Activity::Queued(pool),
             Wait::Lock => is_lock(activity),
@@ -177,22 +160,16 @@ impl Auditor<'_> {
             Wait::Replication => activity == Activity::Replicating,
         };
         let is_its = |entry: &&Entry| match wait {
-            Wait::Call(to) | Wait::Queue(Pool::Connections(to)) => {
-                entry.is_call() && entry.operation.block() == to
-            }
+            Wait::Call(to) | Wait::Queue(Pool::Connections(to)) => entry.calls(to.into()),
             _ => !entry.is_call(),
         };
-        let candidates = log
-            .entries
-            .iter()
-            .filter(|entry| entry.block == block && overlap(entry) > 0)
-            .filter(is_its);
+        let own = log.entries.iter().filter(|entry| entry.block == block);
+        let candidates = own.filter(|entry| entry.overlap(window) > 0).filter(is_its);
         let time = |entry: &Entry| entry.time(window.from, window.to, &is_such).0;
         let is_held = |entry: &&Entry| {
             let holder = if entry.is_call() { log.parent(entry) } else { Some(*entry) };
             let has_thread = |holder: &Entry| {
-                holder.node == full.members.node
-                    && holder.took.iter().any(|(_, pool)| *pool == Pool::Workers)
+                holder.node == full.members.node && holder.got(Pool::Workers).is_some()
             };
             !self.is_thread(full.members) || holder.is_some_and(has_thread)
         };
@@ -202,11 +179,8 @@ impl Auditor<'_> {
             self.case.system.pool_size(log.block(full.members.node), full.members.pool) as u64;
         // The connections of nested transactions all wait for the same call.
         let connections = |entry: &Entry| {
-            let siblings = log.parent(entry).into_iter().flat_map(|user| log.children(user));
-            siblings
-                .filter(|call| call.took.iter().any(|(_, pool)| *pool == full.members.pool))
-                .count()
-                .max(1) as u64
+            log.siblings(entry).filter(|call| call.got(full.members.pool).is_some()).count().max(1)
+                as u64
         };
         let weight = |entry: &Entry| {
             if matches!(full.members.pool, Pool::Connections(_)) { connections(entry) } else { 1 }
@@ -215,8 +189,8 @@ impl Auditor<'_> {
             / (size * window.length().0);
         // Of calls that are made together, only the one that ends last is waited for.
         let has_twin = |call: &&Entry| {
-            let siblings = log.parent(call).into_iter().flat_map(|user| log.children(user));
-            call.is_call() && siblings.filter(|other| other.start == call.start).count() > 1
+            call.is_call()
+                && log.siblings(call).filter(|other| other.start == call.start).count() > 1
         };
         let is_parallel = held.iter().any(has_twin);
         if self.is_thread(full.members) && !is_parallel {
@@ -230,10 +204,8 @@ impl Auditor<'_> {
     pub(super) fn locks(&self, locks: &Locks, at: Time) -> Check {
         let log = &self.log;
         let statements = |edge: Edge, request: u32| {
-            log.of_request(request).filter(move |entry| {
-                entry.block == edge.to
-                    && log.parent(entry).is_some_and(|call| call.block == edge.from)
-            })
+            log.of_request_at(request, edge.to)
+                .filter(move |entry| log.parent(entry).is_some_and(|call| call.block == edge.from))
         };
         match *locks {
             Locks::Waits { edge, wait, holder: other }
@@ -258,13 +230,12 @@ impl Auditor<'_> {
                 let mut granted = statements(edge, request).flat_map(|entry| &entry.stints);
                 require!(granted.any(|stint| stint.activity == Activity::Working
                     && (stint.from <= at || matches!(holding, Holding::Orphaned { .. }))));
-                let mut own = log.of_request(request).filter(|entry| entry.block == edge.from);
+                let mut own = log.of_request_at(request, edge.from);
                 require!(match holding {
                     Holding::Write(length) => statements(edge, request)
                         .any(|entry| entry.is(OperationKind::Write) && entry.end == at + length),
-                    Holding::Calling(callee) => own.any(|call| call.is_call()
-                        && usize::from(call.operation.block()) == callee
-                        && call.is_open(at)),
+                    Holding::Calling(callee) =>
+                        own.any(|call| call.calls(callee) && call.is_open(at)),
                     Holding::Transaction(length) => own.any(|entry| !entry.is_call()
                         && entry.start <= at
                         && entry.end >= at + length),
@@ -293,18 +264,14 @@ impl Auditor<'_> {
                 );
             }
             Locks::Deadlock { store, request, .. } => {
-                require!(log.of_request(request).any(|entry| entry.block == store
-                    && entry.error == Some(Reason::Deadlock)
-                    && entry.end >= at));
+                require!(
+                    log.of_request_at(request, store)
+                        .any(|entry| entry.error == Some(Reason::Deadlock) && entry.end >= at)
+                );
             }
             Locks::Leased { edge, request, is_gone } => {
-                require!(statements(edge, request).any(|entry| entry.is(OperationKind::Acquire)
-                    && (entry.end, entry.error) == (at, None)));
-                require!(
-                    !is_gone
-                        || log.of_request(request).any(|entry| entry.block == edge.from
-                            && matches!(entry.error, Some(Reason::Crashed | Reason::Reset)))
-                );
+                require!(statements(edge, request).any(|entry| entry.acquires(at)));
+                require!(!is_gone || log.of_request_at(request, edge.from).any(Entry::has_died));
             }
         }
         Ok(())

@@ -20,10 +20,6 @@ fn is_processed(entry: &Entry) -> bool {
     matches!(entry.error, None | Some(Reason::Rejected | Reason::Duplicate))
 }
 
-pub(super) fn has_died(entry: &Entry) -> bool {
-    matches!(entry.error, Some(Reason::Crashed | Reason::Reset))
-}
-
 impl Auditor<'_> {
     /// The events of a broker that a block consumes.
     pub(super) fn published(&self, edge: Edge) -> Vec<Published> {
@@ -106,27 +102,20 @@ impl Auditor<'_> {
             }
             Events::Crowded(ref crowding) => {
                 let Crowding { edge, ref operation, percent, window, .. } = **crowding;
-                let time = |job: &Entry| job.end.min(window.to).since(job.start.max(window.from)).0;
+                let time = |job: &Entry| job.overlap(window);
                 let bulk = self.consumed(edge).filter(|job| job.operation == *operation);
                 let all: u64 = self.consumed(edge).map(time).sum();
                 require!((bulk.map(time).sum::<u64>() * 100 / all).abs_diff(percent) <= 1);
             }
             Events::Full { broker, rejects: true } => {
-                require!(
-                    log.served(broker)
-                        .any(|entry| (entry.end, entry.error) == (at, Some(Reason::QueueFull)))
-                );
+                require!(log.served(broker).any(|entry| entry.fails(at, Reason::QueueFull)));
             }
             Events::Full { broker, rejects: false } => {
                 require!(log.nodes(broker).any(|node| log.status(node, None, at).gauges.queue > 0));
             }
             Events::PollTimeout { edge, member, batch } => {
-                require!(log.nodes(edge.from).any(|node| log.changes_at(
-                    node,
-                    at,
-                    Change::Evicted { member, is_slow: true }
-                )));
-                let polled = at - self.case.system.policy(edge).unwrap().timeout;
+                require!(log.changes_in(edge.from, at, Change::Evicted { member, is_slow: true }));
+                let polled = at - self.timeout(edge);
                 require!(log.effects.iter().filter(|seen| seen.at == polled && seen.what.1 == Effect::Delivered(member)).count(), batch);
                 require!(batch > 0);
             }
@@ -160,11 +149,9 @@ impl Auditor<'_> {
                             changed(first, Change::Process(Phase::Crashed))
                                 || changed(first, Change::Process(Phase::Stopped)),
                         Fate::Failed(reason) => first.error == Some(reason),
-                        Fate::Overdue => first.end
-                            > first.start.min(at - self.case.system.policy(edge).unwrap().timeout),
-                        Fate::FailedOver => log.changes.iter().any(|seen| seen.block == edge.from
-                            && seen.at <= at
-                            && matches!(seen.what, Change::Promoted | Change::Leads { .. })),
+                        Fate::Overdue => first.end > first.start.min(at - self.timeout(edge)),
+                        Fate::FailedOver =>
+                            log.takeovers().any(|seen| seen.block == edge.from && seen.at <= at),
                         Fate::Duplicated =>
                             self.case.system.broker(edge.from).unwrap().duplicates.0 > 0,
                         Fate::Uncommitted =>
@@ -217,8 +204,6 @@ impl Auditor<'_> {
 
     pub(super) fn effects(&self, effects: &Effects, at: Time) -> Check {
         let log = &self.log;
-        let calls =
-            |edge, request: u32| log.calls(edge).filter(move |call| call.request == Some(request));
         match *effects {
             Effects::Done { node, request, ref effect } => {
                 require!(log.effects_of(request).any(|done| done == (at, node, effect)));
@@ -234,7 +219,7 @@ impl Auditor<'_> {
                 );
             }
             Effects::Repeated { edge, request, ref how } => {
-                let mut sends = calls(edge, request).flat_map(|call| &call.sends);
+                let mut sends = log.calls_along(edge, request).flat_map(|call| &call.sends);
                 let served = || log.of_request(request).filter(|entry| !entry.is_call());
                 require!(match how {
                     Repetition::Retry => sends.any(|send| send.at == at && send.number > 1),
@@ -244,18 +229,14 @@ impl Auditor<'_> {
                             > 1),
                     Repetition::Saga(node) => {
                         served().any(|entry| (entry.node, entry.start) == (*node, at))
-                            && served().any(|entry| entry.node == *node && has_died(entry))
+                            && served().any(|entry| entry.node == *node && entry.has_died())
                     }
                     Repetition::Broadcast(operation) => {
-                        let calls = log
-                            .of_request(request)
-                            .filter(|call| call.is_call() && call.start == at);
+                        let calls = log.calls_of(request).filter(|call| call.start == at);
                         calls.filter(|call| call.operation == *operation).count() > 1
                     }
                     Repetition::Calls(one, other) => {
-                        let mut own = log
-                            .of_request(request)
-                            .filter(|call| call.is_call() && call.block == edge.from);
+                        let mut own = log.calls_of(request).filter(|call| call.block == edge.from);
                         own.any(|call| call.operation == *one)
                             && own.any(|call| call.operation == *other && call.start == at)
                     }
@@ -279,26 +260,19 @@ impl Auditor<'_> {
                             == (doubt.attempt, at, Some(doubt.reason))
                     })
                 };
-                let call = calls(doubt.edge, doubt.request).find(is_it).ok_or("no such attempt")?;
-                require!(
-                    call.sends
-                        .iter()
-                        .find(|send| send.number == doubt.attempt)
-                        .map(|send| send.at + doubt.after),
-                    Some(at)
-                );
+                let call = log
+                    .calls_along(doubt.edge, doubt.request)
+                    .find(is_it)
+                    .ok_or("no such attempt")?;
+                let first = call.sends.iter().find(|send| send.number == doubt.attempt);
+                require!(first.map(|send| send.at + doubt.after), Some(at));
                 require!(
                     log.effects_of(doubt.request)
                         .any(|(time, ..)| time >= call.start && (time > at) == doubt.is_later)
                 );
                 let is_followed = call.sends.iter().any(|send| send.number > doubt.attempt);
-                require!(
-                    !doubt.is_retried
-                        || is_followed
-                        || log
-                            .of_request(doubt.request)
-                            .any(|other| other.is_call() && other.start >= at)
-                );
+                let is_repeated = log.calls_of(doubt.request).any(|other| other.start >= at);
+                require!(!doubt.is_retried || is_followed || is_repeated);
                 // A caller whose attempts all fail gives up too.
                 require!(doubt.is_retried || !is_followed || call.error.is_some());
             }
@@ -319,33 +293,26 @@ impl Auditor<'_> {
                 require!(!self.has_reached(request, goal));
                 match by {
                     Interruption::Death => {
-                        require!(has_died(entry) && !log.is_serving(node, at));
+                        require!(entry.has_died() && !log.is_serving(node, at));
                     }
                     Interruption::Call { operation, reason, goes_on, .. } => {
-                        let failed = log
-                            .children(entry)
-                            .filter(|call| {
-                                call.operation == *operation && call.error == Some(*reason)
-                            })
-                            .last();
-                        let failed = failed.ok_or("no such call")?;
-                        require!(
-                            *goes_on
-                                || !log
-                                    .children(entry)
-                                    .any(|call| call.start >= failed.end
-                                        && !std::ptr::eq(call, failed))
-                        );
+                        let is_it = |call: &&Entry| {
+                            call.operation == *operation && call.error == Some(*reason)
+                        };
+                        let failed =
+                            log.children(entry).filter(is_it).last().ok_or("no such call")?;
+                        let is_later =
+                            |call: &Entry| call.start >= failed.end && !std::ptr::eq(call, failed);
+                        require!(*goes_on || !log.children(entry).any(is_later));
                     }
                     Interruption::Failure => {}
                 }
             }
             Effects::Dropped { request, ref operation, reason, is_awaited, .. } => {
-                let mut own = log
-                    .of_request(request)
-                    .filter(|call| call.is_call() && call.operation == *operation);
-                require!(own.any(|call| (call.end, call.error, call.parent.is_some())
-                    == (at, Some(reason), is_awaited)));
+                let mut own = log.calls_of(request).filter(|call| call.operation == *operation);
+                require!(
+                    own.any(|call| call.fails(at, reason) && call.parent.is_some() == is_awaited)
+                );
             }
             Effects::Skipped { request, ref goal, .. } => {
                 require!(
@@ -405,12 +372,11 @@ impl Auditor<'_> {
             };
             log.of_request(request).filter(is_read).filter(move |entry| entry.key == Some(key))
         };
-        let takes_over = |node, at| {
-            log.changes.iter().any(|seen| {
-                (seen.node, seen.at) == (node, at)
-                    && matches!(seen.what, Change::Promoted | Change::Leads { .. })
-            })
+        let updates = |request: u32, cache: usize| {
+            log.of_request(request)
+                .filter(move |call| call.calls(cache) && !call.is(OperationKind::Get))
         };
+        let takes_over = |node, at| log.takeovers().any(|seen| (seen.node, seen.at) == (node, at));
         match *data {
             Data::Read { node, request, key, .. } => {
                 require!(reads(request, key).any(|read| (read.node, read.end) == (node, at)));
@@ -440,12 +406,7 @@ impl Auditor<'_> {
                 require!(self.writes(edge.to, Some(key)).iter().any(|(time, _)| *time + age == at));
             }
             Data::StaleEntry { node, key, writer, why } => {
-                let cache = log.block(node);
-                let mut updates = log.of_request(writer).filter(|call| {
-                    call.is_call()
-                        && usize::from(call.operation.block()) == cache
-                        && !call.is(OperationKind::Get)
-                });
+                let mut updates = updates(writer, log.block(node));
                 let violation = self.case.symptom.at;
                 require!(match why {
                     Staleness::Refilled(request) | Staleness::Lagging { request, .. } =>
@@ -459,22 +420,16 @@ impl Auditor<'_> {
                 });
             }
             Data::EarlyInvalidation { edge, store, request, key, gap } => {
-                let updates = log.of_request(request).filter(|call| {
-                    call.is_call()
-                        && usize::from(call.operation.block()) == edge.to
-                        && !call.is(OperationKind::Get)
-                });
-                let last = updates.max_by_key(|call| call.start).ok_or("no update")?;
+                let last =
+                    updates(request, edge.to).max_by_key(|call| call.start).ok_or("no update")?;
                 require!(
                     last.is(OperationKind::Invalidate) && (last.block, last.end) == (edge.from, at)
                 );
                 require!(self.writes(store, Some(key)).contains(&(at + gap, request)));
             }
             Data::Expired { edge, request } => {
-                require!(log.of_request(request).any(|call| call.is_call()
-                    && call.block == edge.from
-                    && call.error.is_some()
-                    && call.end == at));
+                let mut calls = log.calls_of(request).filter(|call| call.block == edge.from);
+                require!(calls.any(|call| call.error.is_some() && call.end == at));
             }
             Data::Branch(ref branch) => self.branch(branch, at)?,
             Data::TakesOver { node, .. } => {
@@ -483,12 +438,9 @@ impl Auditor<'_> {
             Data::Lost { old, new, writes, until } => {
                 let mut leads =
                     log.changes.iter().rev().filter(|seen| seen.node == new && seen.at <= until);
-                let kept = leads.find_map(|seen| {
-                    if let Change::Leads { version } = seen.what {
-                        Some((seen.at, version))
-                    } else {
-                        None
-                    }
+                let kept = leads.find_map(|seen| match seen.what {
+                    Change::Leads { version } => Some((seen.at, version)),
+                    _ => None,
                 });
                 let (since, kept) = kept.ok_or("it does not lead")?;
                 let end = if old == new { since } else { until };
@@ -500,9 +452,7 @@ impl Auditor<'_> {
                 require!(lost.count(), writes);
             }
             Data::LeaseExpired { store, request } => {
-                require!(log.of_request(request).any(|entry| entry.block == store
-                    && entry.is(OperationKind::Acquire)
-                    && (entry.end, entry.error) == (at, None)));
+                require!(log.of_request_at(request, store).any(|entry| entry.acquires(at)));
             }
             Data::OldLeader { node, store, after, successor } => {
                 let writes = self.writes(store, None);
@@ -517,14 +467,13 @@ impl Auditor<'_> {
                 });
             }
             Data::Overtakes { early, late, .. } => {
-                let is_fact = |effect: &Effect| matches!(effect, Effect::Fact { .. });
-                require!(
-                    log.effects_of(early).any(|(time, _, effect)| time == at && is_fact(effect))
-                );
-                require!(
-                    log.effects_of(late)
-                        .any(|(time, _, effect)| time == self.case.symptom.at && is_fact(effect))
-                );
+                let has_fact = |request, at| {
+                    log.effects_of(request).any(|(time, _, effect)| {
+                        time == at && matches!(effect, Effect::Fact { .. })
+                    })
+                };
+                require!(has_fact(early, at));
+                require!(has_fact(late, self.case.symptom.at));
             }
             Data::LateWrite { store, older, newer, gap } => {
                 let writes = self.writes(store, None);
@@ -562,8 +511,8 @@ impl Auditor<'_> {
         require!(own.any(|seen| matches!(seen.what.0, DataFlow::Branched { variables, .. } if variables >> variable & 1 == 1)));
 
         let writes = || {
-            log.of_request(branch.writer)
-                .filter(|entry| entry.block == branch.edge.to && entry.key == Some(branch.key))
+            log.of_request_at(branch.writer, branch.edge.to)
+                .filter(|entry| entry.key == Some(branch.key))
         };
         require!(match row {
             Some(row) => log.flows.iter().any(|seen| {

@@ -88,7 +88,7 @@ impl Report {
             let plan = &table.plan;
             let property = plan.properties.iter().position(|(id, _)| *id == promise.property);
             let claim = property.and_then(|property| plan.claim(property));
-            let mechanism = format!("race-{}", identity::symptom(claim, None));
+            let mechanism = format!("race-{}", identity::manner(claim, None));
             let ids = vec![identity::id(&plan.model, &mechanism, &[], claim)];
             Weakness { ids, ..self.weakness("race", Harm::Data, title, sentence) }
         })

@@ -58,8 +58,8 @@ pub enum Cause {
     Story,
 }
 
-/// A broken cell with its cause.
-pub struct Diagnosis<'a> {
+/// A broken cell, classified by what was observed.
+pub struct CellSymptom<'a> {
     pub plan: &'a Plan,
     pub cell: Cell,
     pub property: usize,
@@ -162,12 +162,12 @@ pub fn lost_blocks(plan: &Plan, target: &Target) -> Vec<usize> {
     target.blocks.iter().copied().filter(is_lost).collect()
 }
 
-impl<'a> Diagnosis<'a> {
+impl<'a> CellSymptom<'a> {
     /// `None` if the outage is expected.
-    pub fn of(table: &'a Table, cell: Cell) -> Option<Diagnosis<'a>> {
+    pub fn of(table: &'a Table, cell: Cell) -> Option<CellSymptom<'a>> {
         let (plan, property, run) = (&table.plan, cell.property?, table.run_of(&cell)?);
         let faults = table.faults(cell.experiment);
-        let mut diagnosis = Diagnosis {
+        let mut symptom = CellSymptom {
             plan,
             cell,
             property,
@@ -181,34 +181,34 @@ impl<'a> Diagnosis<'a> {
         };
 
         let lapse = run.toll(property).map(|toll| toll.lapse);
-        let stalled = diagnosis.stalled_block(lapse);
-        diagnosis.cause = match (plan.claim(property), faults) {
-            (_, []) => Cause::Baseline(diagnosis.first_alike()),
+        let stalled = symptom.stalled_block(lapse);
+        symptom.cause = match (plan.claim(property), faults) {
+            (_, []) => Cause::Baseline(symptom.first_alike()),
             (_, [fault]) if stalled.is_some() => {
-                diagnosis.block = stalled;
-                diagnosis.of_lost_block(stalled?, &plan.targets[fault.target])?
+                symptom.block = stalled;
+                symptom.of_lost_block(stalled?, &plan.targets[fault.target])?
             }
             (claim, _) if is_about_data(claim) && lapse != Some(Lapse::Late) => {
-                diagnosis.of_data(lapse)
+                symptom.of_data(lapse)
             }
             (_, [Fault { mode: Mode::Story, .. }]) => Cause::Story,
-            (None, _) => diagnosis.of_recovery(),
+            (None, _) => symptom.of_recovery(),
             (_, [fault])
                 if matches!(fault.mode, Mode::Deployed | Mode::Surging | Mode::Growing) =>
             {
                 let block = plan.targets[fault.target].blocks[0];
-                diagnosis.block = Some(block);
+                symptom.block = Some(block);
                 if fault.mode == Mode::Deployed { Cause::Deploy } else { Cause::Traffic(block) }
             }
             (Some(Claim::Objective(objective)), [fault]) => {
-                diagnosis.of_outage(usize::from(objective.load), *fault)?
+                symptom.of_outage(usize::from(objective.load), *fault)?
             }
             (Some(_), [Fault { mode: Mode::Flushed, .. }]) => Cause::Backlog(property),
-            (Some(_), [fault]) => diagnosis.of_backlog(&plan.targets[fault.target])?,
+            (Some(_), [fault]) => symptom.of_backlog(&plan.targets[fault.target])?,
             // A design that survives each of two faults is not expected to survive both.
             (Some(_), _) => return None,
         };
-        Some(diagnosis)
+        Some(symptom)
     }
 
     /// The block that is gone for good, if it had to do the work that the promise waits for. That is an outage, and no loss of data.

@@ -3,7 +3,7 @@
 use kernel::order::by_key;
 use language::decisions::FindingId;
 
-use super::cause::{Cause, Diagnosis};
+use super::cause::{Cause, CellSymptom};
 use super::reason::Topic;
 use super::{Finding, Harm, Reason, TestedCause, identity, ranking, words};
 use crate::faults::{Cell, Length, Size, Table, Timer};
@@ -12,7 +12,7 @@ use crate::why::Mechanism;
 
 /// Cells that look alike. Only the first is explained.
 struct Sample<'a> {
-    diagnoses: Vec<Diagnosis<'a>>,
+    symptoms: Vec<CellSymptom<'a>>,
     standing: Standing,
     reason: Option<&'a Reason>,
 }
@@ -23,7 +23,7 @@ impl Sample<'_> {
     }
 
     fn topic(&self) -> Option<Topic> {
-        match self.diagnoses[0].cause {
+        match self.symptoms[0].cause {
             Cause::Unreplicated => Some(Topic::SingleNodes),
             Cause::Failover(_) | Cause::Follower(_) | Cause::BadReplica => {
                 self.reason?.topic.filter(|topic| *topic == Topic::Gaps)
@@ -37,7 +37,7 @@ impl Sample<'_> {
 
     /// Whether it belongs to the finding of an earlier sample.
     fn joins(&self, host: &Sample) -> bool {
-        let [own, other] = [self, host].map(|sample| sample.diagnoses[0].cause);
+        let [own, other] = [self, host].map(|sample| sample.symptoms[0].cause);
         match self.tested().zip(host.tested()) {
             _ if self.standing.basis != host.standing.basis => false,
             None => own == other,
@@ -66,41 +66,41 @@ pub(super) struct Grouped {
 /// readers see, `settings` is the number of findings for which the numbers leave room.
 pub(super) fn group(
     table: &Table,
-    diagnoses: Vec<Diagnosis>,
+    symptoms: Vec<CellSymptom>,
     reasons: &[(Cell, Reason)],
     settings: Option<usize>,
 ) -> Grouped {
     let plan = &table.plan;
-    let cases = Case::all(table, &diagnoses);
+    let cases = Case::all(table, &symptoms);
     let standings: Vec<Standing> =
         cases.iter().map(|case| case.standing(plan, &table.outcomes)).collect();
 
     // An outage that outlasts a probe sets off restarts, so its cause may not be that of a brief one with the same symptom.
-    let trips_probe = |found: &Diagnosis| {
+    let trips_probe = |found: &CellSymptom| {
         matches!(found.cause, Cause::Lingers(_))
             && found.faults.iter().any(|fault| fault.length == Length::Outlasting(Timer::Probe))
     };
-    let sort = |found: &Diagnosis| (found.cause, found.block, found.callee, trips_probe(found));
-    let sorted = gather(diagnoses, |one, other| sort(one) == sort(other));
-    let mut samples = Vec::from_iter(sorted.into_iter().map(|diagnoses| {
-        let case = cases.iter().position(|case| case.covers(&diagnoses[0]));
+    let sort = |found: &CellSymptom| (found.cause, found.block, found.callee, trips_probe(found));
+    let sorted = gather(symptoms, |one, other| sort(one) == sort(other));
+    let mut samples = Vec::from_iter(sorted.into_iter().map(|symptoms| {
+        let case = cases.iter().position(|case| case.covers(&symptoms[0]));
         let standing = case.map(|index| standings[index].clone()).unwrap_or_default();
-        let known = reasons.iter().find(|(cell, _)| *cell == diagnoses[0].cell);
+        let known = reasons.iter().find(|(cell, _)| *cell == symptoms[0].cell);
         // The loss of a zone strikes many blocks, so its first victims may be those of another finding.
         let is_own = |reason: &&Reason| {
             let mechanism = reason.cause.as_ref().map(|tested| tested.mechanism);
-            diagnoses[0].cause != Cause::OneZone || mechanism == Some(Mechanism::SinglePoint)
+            symptoms[0].cause != Cause::OneZone || mechanism == Some(Mechanism::SinglePoint)
         };
         let reason = known.map(|(_, reason)| reason).filter(is_own);
-        Sample { diagnoses, standing, reason }
+        Sample { symptoms, standing, reason }
     }));
     let is_only_asked = |sample: &mut Sample| {
         settings.is_some()
             && !sample.standing.basis.is_certain()
-            && sample.diagnoses.iter().all(Diagnosis::is_invented)
+            && sample.symptoms.iter().all(CellSymptom::is_invented)
     };
-    let invented = samples.extract_if(.., is_only_asked).flat_map(|sample| sample.diagnoses);
-    let unlisted = invented.map(|found| identity::of_diagnosis(&found)).collect();
+    let invented = samples.extract_if(.., is_only_asked).flat_map(|sample| sample.symptoms);
+    let unlisted = invented.map(|found| identity::of_symptom(&found)).collect();
 
     // A sample without a confirmed cause stands for a finding only if no other can.
     by_key(&mut samples, |sample| sample.tested().is_none().into());
@@ -165,8 +165,8 @@ pub(crate) fn distinct<'a, T: Clone + PartialEq + 'a>(
 /// The finding of some samples. The first stands for them.
 fn finding(samples: &[Sample]) -> Finding {
     let lead = &samples[0];
-    let first @ Diagnosis { plan, .. } = &lead.diagnoses[0];
-    let all = || samples.iter().flat_map(|sample| &sample.diagnoses);
+    let first @ CellSymptom { plan, .. } = &lead.symptoms[0];
+    let all = || samples.iter().flat_map(|sample| &sample.symptoms);
 
     let mut others = Vec::from_iter(all().map(|found| found.cell));
     others.retain(|cell| cell.experiment != first.cell.experiment);
@@ -204,7 +204,7 @@ fn finding(samples: &[Sample]) -> Finding {
     let size = ongoing.or(first.size.clone());
     let finding = Finding {
         number: 0,
-        ids: identity::essential(Vec::from_iter(all().map(identity::of_diagnosis)).iter()),
+        ids: identity::essential(Vec::from_iter(all().map(identity::of_symptom)).iter()),
         harm: first.cause.harm(),
         basis: standing.basis,
         guesses: clauses.collect(),
@@ -222,7 +222,7 @@ fn finding(samples: &[Sample]) -> Finding {
         blocks: distinct(weak.iter().chain(all().flat_map(|found| &found.block))),
         folded: Vec::new(),
         cause: first.cause,
-        samples: samples.iter().map(|sample| sample.diagnoses[0].cell).collect(),
+        samples: samples.iter().map(|sample| sample.symptoms[0].cell).collect(),
         topic: lead.topic(),
         is_explained: lead.reason.is_some(),
     };

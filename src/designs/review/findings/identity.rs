@@ -7,8 +7,8 @@
 use language::decisions::FindingId;
 use language::model::{Claim, FactId, Facts, Model};
 
-use super::cause::{Cause, Diagnosis, subject};
-use super::{Finding, diagnose, distinct};
+use super::cause::{Cause, CellSymptom, subject};
+use super::{Finding, classify, distinct};
 use crate::faults::{Cell, Lapse, Scope, Table};
 
 /// Ends the mechanism if the promise is a percentile. Accepting slow requests does not accept failed ones.
@@ -16,17 +16,17 @@ const LATENCY: &str = "-latency";
 
 /// The id of a broken cell; `None` if its outage is expected.
 pub(super) fn of_cell(table: &Table, cell: Cell) -> Option<FindingId> {
-    Diagnosis::of(table, cell).as_ref().map(of_diagnosis)
+    CellSymptom::of(table, cell).as_ref().map(of_symptom)
 }
 
 /// The broken cell that shows the finding with an id best, among those of one property or of all.
 pub fn clearest_cell(table: &Table, id: &str, property: Option<usize>) -> Option<Cell> {
-    let (diagnoses, _) = diagnose(table, table.experiments());
-    let is_meant = |found: &&Diagnosis| {
-        of_diagnosis(found).to_string() == id
+    let (symptoms, _) = classify(table, table.experiments());
+    let is_meant = |found: &&CellSymptom| {
+        of_symptom(found).to_string() == id
             && property.is_none_or(|property| property == found.property)
     };
-    diagnoses.iter().find(is_meant).map(|found| found.cell)
+    symptoms.iter().find(is_meant).map(|found| found.cell)
 }
 
 impl Finding {
@@ -68,13 +68,13 @@ pub(crate) fn id(
     }
 }
 
-pub(crate) fn of_diagnosis(diagnosis: &Diagnosis) -> FindingId {
-    let Diagnosis { plan, property, run, faults, cause, block, callee, .. } = *diagnosis;
+pub(crate) fn of_symptom(symptom: &CellSymptom) -> FindingId {
+    let CellSymptom { plan, property, run, faults, cause, block, callee, .. } = *symptom;
     let claim = plan.claim(property);
-    let symptom = symptom(claim, run.toll(property).map(|toll| toll.lapse));
+    let manner = manner(claim, run.toll(property).map(|toll| toll.lapse));
     let mechanism = match cause {
-        Cause::Baseline(_) => &format!("{symptom}-without-fault"),
-        Cause::Data(..) => symptom,
+        Cause::Baseline(_) => &format!("{manner}-without-fault"),
+        Cause::Data(..) => manner,
         Cause::Hang => "hang",
         Cause::Lingers(_) => "no-recovery",
         Cause::Unreplicated => "single-node",
@@ -102,7 +102,7 @@ pub(crate) fn of_diagnosis(diagnosis: &Diagnosis) -> FindingId {
 }
 
 /// How a claim is broken.
-pub(crate) fn symptom(claim: Option<&Claim>, lapse: Option<Lapse>) -> &'static str {
+pub(crate) fn manner(claim: Option<&Claim>, lapse: Option<Lapse>) -> &'static str {
     let Some(claim) = claim else { return "no-recovery" };
     match (claim, lapse) {
         (Claim::Facts(Facts::Never(..)), _) => "forbidden",

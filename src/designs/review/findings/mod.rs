@@ -48,7 +48,7 @@ use serde::{Deserialize, Serialize};
 use crate::capacity;
 use crate::faults::{Cell, Flaw, Size, Table};
 use crate::guesses::{self, Case, Question};
-use cause::{Cause, Diagnosis};
+use cause::{Cause, CellSymptom};
 pub use entry::Entry;
 use grouping::{Grouped, group};
 pub(crate) use grouping::{distinct, gather};
@@ -248,21 +248,21 @@ impl Findings {
 
     /// The same with the reasons of some [cells](Finding::to_explain).
     pub(crate) fn explained(table: &Table, reasons: &[(Cell, Reason)]) -> Findings {
-        let (mut diagnoses, expected) = diagnose(table, table.experiments());
+        let (mut symptoms, expected) = classify(table, table.experiments());
         let mut settings = settings::weaknesses(&table.plan.model);
         let mut remarks = Vec::new();
         // With real figures, a run tells more than a rule does, and it can be repaired.
         if !table.plan.model.has_assumptions() {
             remarks = std::mem::take(&mut settings);
             remarks.retain(|weakness| {
-                !diagnoses.iter().any(|found| settings::is_shown(weakness, found))
+                !symptoms.iter().any(|found| settings::is_shown(weakness, found))
             });
         }
         let explained = Vec::from_iter(settings.iter().map(|weakness| {
-            Vec::from_iter(diagnoses.extract_if(.., |found| settings::explains(weakness, found)))
+            Vec::from_iter(symptoms.extract_if(.., |found| settings::explains(weakness, found)))
         }));
         let Grouped { findings: list, questions, unlisted } =
-            group(table, diagnoses, reasons, Some(settings.len()));
+            group(table, symptoms, reasons, Some(settings.len()));
         let numbered = gather(list, |one, other| one.number == other.number).into_iter();
         let list = Vec::from_iter(
             numbered.map(|mut own| Finding { folded: own.split_off(1), ..own.remove(0) }),
@@ -270,9 +270,9 @@ impl Findings {
 
         let mut restated = Vec::new();
         let first = 1 + list.iter().filter(|finding| finding.basis.is_certain()).count();
-        for ((weakness, diagnoses), number) in settings.iter_mut().zip(explained).zip(first..) {
-            if !diagnoses.is_empty() {
-                let found = group(table, diagnoses, reasons, None).findings;
+        for ((weakness, symptoms), number) in settings.iter_mut().zip(explained).zip(first..) {
+            if !symptoms.is_empty() {
+                let found = group(table, symptoms, reasons, None).findings;
                 weakness.sentences.push(words::restated(table, &found[0]));
                 restated.extend(found.into_iter().map(|finding| Finding {
                     number,
@@ -375,8 +375,8 @@ impl Findings {
     pub fn among(table: &Table, experiments: Option<Range<usize>>) -> Vec<Finding> {
         let experiments: Vec<Option<usize>> =
             experiments.map_or(vec![None], |range| range.map(Some).collect());
-        let (diagnoses, _) = diagnose(table, experiments.into_iter());
-        group(table, diagnoses, &[], None).findings
+        let (symptoms, _) = classify(table, experiments.into_iter());
+        group(table, symptoms, &[], None).findings
     }
 }
 
@@ -416,27 +416,27 @@ impl Finding {
 
 /// The results of a table that are tested against its guesses.
 pub(crate) fn cases(table: &Table) -> Vec<Case> {
-    let (diagnoses, _) = diagnose(table, table.experiments());
-    Case::all(table, &diagnoses)
+    let (symptoms, _) = classify(table, table.experiments());
+    Case::all(table, &symptoms)
 }
 
 /// The broken cells of these experiments that have a cause, the clearest first, and one cell of each fault whose outage is expected.
-fn diagnose(
+fn classify(
     table: &Table,
     experiments: impl Iterator<Item = Option<usize>>,
-) -> (Vec<Diagnosis<'_>>, Vec<Cell>) {
-    let (mut diagnoses, mut expected) = (Vec::new(), Vec::new());
+) -> (Vec<CellSymptom<'_>>, Vec<Cell>) {
+    let (mut symptoms, mut expected) = (Vec::new(), Vec::new());
     for experiment in experiments {
-        let known = diagnoses.len();
+        let known = symptoms.len();
         let cells = table.broken_by(experiment);
-        diagnoses.extend(cells.iter().filter_map(|cell| Diagnosis::of(table, *cell)));
+        symptoms.extend(cells.iter().filter_map(|cell| CellSymptom::of(table, *cell)));
 
         // Pairs have a line of their own.
-        if diagnoses.len() == known && table.faults(experiment).len() == 1 {
+        if symptoms.len() == known && table.faults(experiment).len() == 1 {
             expected.extend(cells.first());
         }
     }
-    by_key(&mut diagnoses, |diagnosis| obscurity(table, diagnosis));
-    ranking::promote_worst(&mut diagnoses);
-    (diagnoses, expected)
+    by_key(&mut symptoms, |symptom| obscurity(table, symptom));
+    ranking::promote_worst(&mut symptoms);
+    (symptoms, expected)
 }

@@ -3,7 +3,7 @@
 use kernel::order::by_key;
 use language::keys::key_name;
 
-use super::cause::{self, Cause, Diagnosis};
+use super::cause::{self, Cause, CellSymptom};
 use super::{Finding, Harm, Topic};
 use crate::faults::{Cell, Mode, Outcome, Plan, Size, Table};
 use crate::why::Mechanism;
@@ -78,14 +78,14 @@ pub(super) fn sort(table: &Table, findings: &mut [Finding]) {
 }
 
 /// How badly a cell would stand for its cause. The clearest cell breaks no other promise.
-pub(super) fn obscurity(table: &Table, diagnosis: &Diagnosis) -> u64 {
-    let Diagnosis { cell, run, size, .. } = diagnosis;
+pub(super) fn obscurity(table: &Table, symptom: &CellSymptom) -> u64 {
+    let CellSymptom { cell, run, size, .. } = symptom;
     let faults = table.faults(cell.experiment);
     let scope = faults.first().map_or(0, |fault| table.plan.targets[fault.target].scope as u64);
-    let is_single_point = diagnosis.cause.harm() == Harm::SinglePoint;
+    let is_single_point = symptom.cause.harm() == Harm::SinglePoint;
 
     // Whether a slow node does harm depends on timeouts and promises, which may be guessed. A lost node does harm with any.
-    let is_indirect = diagnosis.cause.is_lack_of_replicas() && !diagnosis.is_plain_outage();
+    let is_indirect = symptom.cause.is_lack_of_replicas() && !symptom.is_plain_outage();
 
     let ranks = [
         faults.len() as u64,
@@ -95,7 +95,7 @@ pub(super) fn obscurity(table: &Table, diagnosis: &Diagnosis) -> u64 {
         u64::from(faults.iter().any(|fault| !fault.is_basic())),
         u64::from(cell.outcome() != Outcome::AlwaysBroken),
         // One cell gives the size of all calls that hang, so it should be the worst.
-        if diagnosis.cause == Cause::Hang { 0 } else { (run.broken.len() as u64).min(7) },
+        if symptom.cause == Cause::Hang { 0 } else { (run.broken.len() as u64).min(7) },
         scope,
         // Everybody knows what it means that a node is down.
         faults
@@ -107,16 +107,16 @@ pub(super) fn obscurity(table: &Table, diagnosis: &Diagnosis) -> u64 {
 }
 
 /// Moves a cell that does far more damage to data before the clearest one of its cause.
-pub(super) fn promote_worst(diagnoses: &mut [Diagnosis]) {
-    for index in 0..diagnoses.len() {
-        let (earlier, rest) = diagnoses.split_at_mut(index);
+pub(super) fn promote_worst(symptoms: &mut [CellSymptom]) {
+    for index in 0..symptoms.len() {
+        let (earlier, rest) = symptoms.split_at_mut(index);
         let clearest = &rest[0];
         if clearest.cause.harm() != Harm::Data
             || earlier.iter().any(|other| other.cause == clearest.cause)
         {
             continue;
         }
-        let is_rival = |other: &Diagnosis| {
+        let is_rival = |other: &CellSymptom| {
             (other.cause, other.property, other.faults.len())
                 == (clearest.cause, clearest.property, clearest.faults.len())
                 && other.victims() > FAR_WORSE * clearest.victims()

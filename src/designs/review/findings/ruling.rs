@@ -5,7 +5,7 @@ use language::Toolkit;
 use language::decisions::{Decision, DecisionEdit, DecisionKind, FindingId, spell};
 use scenario::Scenario;
 
-use super::cause::Diagnosis;
+use super::cause::CellSymptom;
 use super::identity::{covers, of_cell};
 use super::{Findings, Harm, distinct, words};
 use crate::faults::{Cell, Table};
@@ -122,7 +122,7 @@ impl Findings {
 
     /// The kind of finding that a broken cell belongs to; `None` if its outage is expected.
     pub fn harm_of_cell(table: &Table, cell: Cell) -> Option<Harm> {
-        Some(Diagnosis::of(table, cell)?.cause.harm())
+        Some(CellSymptom::of(table, cell)?.cause.harm())
     }
 
     /// The number of entries that are not accepted.

@@ -11,7 +11,7 @@ use language::keys::key_name;
 use language::model::{Claim, Facts};
 use pattern::architecture;
 
-use super::cause::{Cause, Diagnosis, Reliance, is_loss, is_opaque, lost_blocks};
+use super::cause::{Cause, CellSymptom, Reliance, is_loss, is_opaque, lost_blocks};
 use super::reason::Failures;
 use super::{Basis, Finding, Findings, Folded, Harm, Reason, TestedCause, Topic, Weakness};
 use crate::faults::{Cell, Fault, LONGEST, Lapse, Length, Mode, Plan, Scope, Size, Table, Timer};
@@ -271,13 +271,13 @@ pub fn faults(table: &Table, cells: &[Cell]) -> String {
 
 /// The size of a finding's own cell, and that of its `worst` one if that is larger by more than
 /// the tenth that seeds make.
-pub fn extent(diagnosis: &Diagnosis, size: Option<&Size>, worst: &Diagnosis) -> String {
-    let Diagnosis { run, property, .. } = diagnosis;
+pub fn extent(symptom: &CellSymptom, size: Option<&Size>, worst: &CellSymptom) -> String {
+    let CellSymptom { run, property, .. } = symptom;
     let message = run.messages.iter().find(|(broken, _)| broken == property);
     let at = time(run.broke(*property).unwrap_or(Time::ZERO));
-    let remark = placeholders(diagnosis.plan.assumed()).map_or("", |_| " (placeholder figures)");
+    let remark = placeholders(symptom.plan.assumed()).map_or("", |_| " (placeholder figures)");
     match (size, message) {
-        (Some(size), _) if worst.victims() > diagnosis.victims() + diagnosis.victims() / 10 => {
+        (Some(size), _) if worst.victims() > symptom.victims() + symptom.victims() / 10 => {
             let faults = worst.plan.describe(worst.faults);
             format!("{size}; {} with {faults}{remark}.", number(worst.victims()))
         }
@@ -290,24 +290,24 @@ pub fn extent(diagnosis: &Diagnosis, size: Option<&Size>, worst: &Diagnosis) -> 
 /// The harm and the fault of a finding's own cell, or else its topic with the places where runs have shown that.
 pub(super) fn title(
     finding: &Finding,
-    diagnosis: &Diagnosis,
+    symptom: &CellSymptom,
     failures: Option<Failures>,
 ) -> String {
     let Finding { basis, topic, harm, blocks, .. } = finding;
-    let plan = diagnosis.plan;
+    let plan = symptom.plan;
     let faults = |tense| {
         let clauses: Vec<String> =
-            diagnosis.faults.iter().map(|fault| circumstance(plan, fault, tense)).collect();
+            symptom.faults.iter().map(|fault| circumstance(plan, fault, tense)).collect();
         clauses.join(" and ")
     };
-    let has_mode = |mode| diagnosis.faults.iter().any(|fault| fault.mode == mode);
+    let has_mode = |mode| symptom.faults.iter().any(|fault| fault.mode == mode);
     // The work that a lasting outage strands is the least of its harm.
-    let is_lasting = diagnosis.faults.iter().any(|fault| fault.length == Length::ForGood);
+    let is_lasting = symptom.faults.iter().any(|fault| fault.length == Length::ForGood);
     let is_outage = is_lasting
         && failures.is_some_and(|failures| {
-            failures.are_most() && failures.failed > OUTNUMBERS * diagnosis.victims()
+            failures.are_most() && failures.failed > OUTNUMBERS * symptom.victims()
         });
-    let consequence = if is_outage { "Most requests fail".into() } else { consequence(diagnosis) };
+    let consequence = if is_outage { "Most requests fail".into() } else { consequence(symptom) };
     let names: Vec<&str> = blocks.iter().map(|block| plan.block_name(*block)).collect();
     let places = places(finding);
     let title = match (topic, harm) {
@@ -349,7 +349,7 @@ pub(super) fn title(
                 plan.claim(finding.property),
                 Some(Claim::LevelBelow(..) | Claim::AgeBelow(..))
             );
-            let contrast = match diagnosis.reliance {
+            let contrast = match symptom.reliance {
                 Reliance::None if is_backlog => "the consumers do not need it",
                 Reliance::None => "they do not need it",
                 Reliance::Few => "most of them do not need it",
@@ -359,8 +359,8 @@ pub(super) fn title(
             format!("{consequence} when {}, although {contrast}", faults(Tense::Present))
         }
         // No sentence about the cause names the block.
-        _ if diagnosis.cause == Cause::OneZone && finding.causes.is_empty() => {
-            let block = diagnosis.block.map_or("a needed block", |block| plan.block_name(block));
+        _ if symptom.cause == Cause::OneZone && finding.causes.is_empty() => {
+            let block = symptom.block.map_or("a needed block", |block| plan.block_name(block));
             format!("{consequence} when {}, and with it all of {block}", faults(Tense::Present))
         }
         _ => {
@@ -431,8 +431,8 @@ fn circumstance(plan: &Plan, fault: &Fault, tense: Tense) -> String {
 }
 
 /// What goes wrong, as the beginning of a title.
-fn consequence(diagnosis: &Diagnosis) -> String {
-    let Diagnosis { plan, run, property, .. } = *diagnosis;
+fn consequence(symptom: &CellSymptom) -> String {
+    let CellSymptom { plan, run, property, .. } = *symptom;
     let block = |block: &u8| plan.block_name(usize::from(*block));
     let fact = |fact: &u16| &plan.model.facts[usize::from(*fact)];
     let lapse = run.toll(property).map(|toll| toll.lapse);

@@ -24,8 +24,8 @@ use serde::{Deserialize, Serialize};
 use super::case::faults;
 use super::hunt::Goal;
 use crate::faults::{Cell, Fault, Lapse, Mode, OUTAGE, Options, Plan, Run, Scope, Table};
-use crate::findings::cause::{Cause, Diagnosis};
-use crate::findings::identity::of_diagnosis;
+use crate::findings::cause::{Cause, CellSymptom};
+use crate::findings::identity::of_symptom;
 use crate::findings::{Harm, covers, distinct, settings};
 
 /// A design, how it was reviewed, and the cell of the finding that is to be repaired.
@@ -163,9 +163,9 @@ impl Comparison<'_> {
         // The same fault may have lost the data before, but duplicates are no improvement on that. If it has repeated
         // effects before, only the id is new.
         let repeats =
-            |found: &Diagnosis| matches!(found.cause, Cause::Data(_, Some(Lapse::Repeated(_))));
-        let newly_repeats = |found: &Diagnosis| {
-            let earlier = || Diagnosis::of(before, self.earlier(found.cell)?);
+            |found: &CellSymptom| matches!(found.cause, Cause::Data(_, Some(Lapse::Repeated(_))));
+        let newly_repeats = |found: &CellSymptom| {
+            let earlier = || CellSymptom::of(before, self.earlier(found.cell)?);
             repeats(found)
                 && before.plan.counts(found.property)
                 && !earlier().as_ref().is_some_and(repeats)
@@ -222,12 +222,12 @@ impl Comparison<'_> {
         let known = Vec::from_iter(of_settings(before));
         let from_settings =
             of_settings(after).filter(|id| !known.contains(id)).map(|id| id.to_string());
-        let name = |new: &&Diagnosis| {
+        let name = |new: &&CellSymptom| {
             let was_broken = before.plan.counts(new.property)
                 && self.earlier(new.cell).is_some_and(|earlier| earlier.broken > 0);
             let excuse =
                 if was_broken { ", which breaks that promise without the edit too" } else { "" };
-            format!("{} (with {}{excuse})", of_diagnosis(new), self.describe(new.cell))
+            format!("{} (with {}{excuse})", of_symptom(new), self.describe(new.cell))
         };
         let (caused, uncovered): (Vec<_>, Vec<_>) =
             added.iter().partition(|new| before.plan.counts(new.property));
@@ -257,9 +257,9 @@ impl Comparison<'_> {
     }
 
     /// A cell of the new review whose id stands in a relation to that of the finding that is being repaired.
-    fn successor(&self, is_related: fn(&FindingId, &FindingId) -> bool) -> Option<Diagnosis<'_>> {
-        let own = of_diagnosis(&self.own_finding()?);
-        findings(self.after).find(|found| is_related(&of_diagnosis(found), &own))
+    fn successor(&self, is_related: fn(&FindingId, &FindingId) -> bool) -> Option<CellSymptom<'_>> {
+        let own = of_symptom(&self.own_finding()?);
+        findings(self.after).find(|found| is_related(&of_symptom(found), &own))
     }
 
     /// A finding about failed requests also lists the slow ones, so it outlives a repair of their latency alone.
@@ -270,7 +270,7 @@ impl Comparison<'_> {
     }
 
     /// The findings about the repaired promise that the new review has. The likeliest to be the repaired one come first.
-    fn remaining(&self) -> Vec<Diagnosis<'_>> {
+    fn remaining(&self) -> Vec<CellSymptom<'_>> {
         let own = self.own_finding().map(|own| own.cause);
         let mut all =
             Vec::from_iter(findings(self.after).filter(|found| self.goal.is_aim(found.property)));
@@ -281,18 +281,18 @@ impl Comparison<'_> {
     }
 
     /// The first cell of each id that only the new review has.
-    fn added(&self) -> Vec<Diagnosis<'_>> {
+    fn added(&self) -> Vec<CellSymptom<'_>> {
         // The faults that were run for comparison alone are in no review of the original.
-        let is_planned = |found: &Diagnosis| {
+        let is_planned = |found: &CellSymptom| {
             found.cell.experiment.is_none_or(|index| index < self.before.singles())
         };
         let mut known: Vec<FindingId> =
-            findings(self.before).filter(is_planned).map(|found| of_diagnosis(&found)).collect();
+            findings(self.before).filter(is_planned).map(|found| of_symptom(&found)).collect();
 
         let mut added = Vec::from_iter(findings(self.after));
         added.retain(|found| found.faults.iter().all(|fault| self.is_in_next_review(fault)));
         added.retain(|found| {
-            let id = of_diagnosis(found);
+            let id = of_symptom(found);
             let is_new = !known.iter().any(|old| covers(old, &id));
             known.push(id);
             is_new
@@ -316,9 +316,9 @@ impl Comparison<'_> {
     }
 
     /// The finding that is being repaired, unless only the scenario's own actions show it.
-    fn own_finding(&self) -> Option<Diagnosis<'_>> {
+    fn own_finding(&self) -> Option<CellSymptom<'_>> {
         if let Some(reviewed) = self.reviewed {
-            return Diagnosis::of(self.before, reviewed.cell);
+            return CellSymptom::of(self.before, reviewed.cell);
         }
         let own = Vec::from_iter(self.own_fault());
         let is_of_review = !own.is_empty() || faults(self.original).next().is_none();
@@ -345,9 +345,9 @@ impl Comparison<'_> {
         let Comparison { before, after, .. } = self;
         let known = Vec::from_iter(findings(before));
         // Damage to data is new at each place. Another harm that only moves is named, and rules nothing out.
-        let is_new = |found: &Diagnosis| {
+        let is_new = |found: &CellSymptom| {
             !known.iter().any(|old| match found.cause.harm() {
-                Harm::Data => covers(&of_diagnosis(old), &of_diagnosis(found)),
+                Harm::Data => covers(&of_symptom(old), &of_symptom(found)),
                 harm => (old.property, old.cause.harm()) == (found.property, harm),
             })
         };
@@ -359,7 +359,7 @@ impl Comparison<'_> {
                 [Fault { mode: Mode::Story, .. }] if self.reviewed.is_none() => return None,
                 _ => self.earlier(cell),
             };
-            let new = Diagnosis::of(after, cell).filter(is_new);
+            let new = CellSymptom::of(after, cell).filter(is_new);
             earlier.is_none_or(|earlier| earlier.broken == 0).then(|| Regression {
                 cell,
                 property,
@@ -413,7 +413,7 @@ fn is_near(plan: &Plan, fault: &Fault, edit: &Edit) -> bool {
 }
 
 /// Whether a fault of one version could have the id of a finding in the other.
-fn could_show(plan: &Plan, fault: &Fault, found: &Diagnosis) -> bool {
+fn could_show(plan: &Plan, fault: &Fault, found: &CellSymptom) -> bool {
     let Some(block) = found.block.filter(|_| found.cause.is_at_struck_block()) else { return true };
     let struck = &plan.targets[fault.target].blocks;
     struck.iter().any(|struck| plan.block_name(*struck) == found.plan.block_name(block))
@@ -431,11 +431,11 @@ fn experiment(table: &Table, fault: Fault) -> Option<usize> {
     (0..table.size()).find(|index| table.faults(Some(*index)) == [fault])
 }
 
-fn findings(table: &Table) -> impl Iterator<Item = Diagnosis<'_>> {
-    table.broken().filter_map(|cell| Diagnosis::of(table, cell))
+fn findings(table: &Table) -> impl Iterator<Item = CellSymptom<'_>> {
+    table.broken().filter_map(|cell| CellSymptom::of(table, cell))
 }
 
 /// The name of a finding's block. Its index may differ between the versions.
-fn place<'a>(found: &Diagnosis<'a>) -> Option<&'a str> {
+fn place<'a>(found: &CellSymptom<'a>) -> Option<&'a str> {
     found.callee.or(found.block).map(|block| found.plan.block_name(block))
 }

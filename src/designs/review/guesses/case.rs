@@ -8,7 +8,7 @@ use super::guess::Guess;
 use super::trial::{self, Outcome};
 use crate::faults::timers::{breadth_first, inbound};
 use crate::faults::{Cell, Mode, Plan, Scope, Table};
-use crate::findings::cause::{Cause, Diagnosis};
+use crate::findings::cause::{Cause, CellSymptom};
 use crate::findings::{Basis, Harm};
 
 /// A finding about one block, or the lack of one when a block is down.
@@ -41,21 +41,20 @@ struct Mix {
 }
 
 impl Case {
-    /// The cases of a table. Of the diagnoses with one cause and block, the first stands for all.
-    pub fn all(table: &Table, diagnoses: &[Diagnosis]) -> Vec<Case> {
+    /// The cases of a table. Of the symptoms with one cause and block, the first stands for all.
+    pub fn all(table: &Table, symptoms: &[CellSymptom]) -> Vec<Case> {
         let mut cases: Vec<Case> = Vec::new();
         if !table.plan.model.has_assumptions() {
             return cases;
         }
-        for diagnosis in diagnoses {
-            if !cases.iter().any(|case| case.covers(diagnosis)) {
-                let Diagnosis { cell, cause, block, .. } = *diagnosis;
-                cases.push(Case { cell, cause: Some(cause), block, guesses: suspects(diagnosis) });
+        for symptom in symptoms {
+            if !cases.iter().any(|case| case.covers(symptom)) {
+                let CellSymptom { cell, cause, block, .. } = *symptom;
+                cases.push(Case { cell, cause: Some(cause), block, guesses: suspects(symptom) });
             }
         }
 
-        let has_finding =
-            |index| diagnoses.iter().any(|found| found.cell.experiment == Some(index));
+        let has_finding = |index| symptoms.iter().any(|found| found.cell.experiment == Some(index));
         let others = (0..table.singles()).filter(|index| !has_finding(*index));
         cases.extend(others.filter_map(|index| Case::without_finding(table, index)));
         cases
@@ -84,8 +83,8 @@ impl Case {
         part.onset.map(|_| Case { cell, cause: None, block: Some(block), guesses })
     }
 
-    pub fn covers(&self, diagnosis: &Diagnosis) -> bool {
-        (self.cause, self.block) == (Some(diagnosis.cause), diagnosis.block)
+    pub fn covers(&self, symptom: &CellSymptom) -> bool {
+        (self.cause, self.block) == (Some(symptom.cause), symptom.block)
     }
 
     /// The variants of the first round. They oppose the guesses about its own block, and those that decide most findings.
@@ -201,18 +200,18 @@ fn variants(plan: &Plan, guess: Guess) -> Vec<Vec<String>> {
 }
 
 /// The guesses that a finding may rest on: those about the failed block, and those on any path to it.
-fn suspects(diagnosis: &Diagnosis) -> Vec<Guess> {
+fn suspects(symptom: &CellSymptom) -> Vec<Guess> {
     use Aspect::*;
-    let Diagnosis { plan, cause, faults, .. } = *diagnosis;
+    let CellSymptom { plan, cause, faults, .. } = *symptom;
     let model = &plan.model;
     let mut of_subjects = vec![Replicas, Kind, Exists];
     let mut of_calls = vec![Call, Exists];
     let mut of_callers = Vec::new();
 
     // If all of a needed block is down, timeouts and retries can only outlast the fault, whose length is arbitrary.
-    if !diagnosis.is_plain_outage() {
+    if !symptom.is_plain_outage() {
         of_calls.extend([Retries, Timeout]);
-        let is_objective = matches!(plan.claim(diagnosis.property), Some(Claim::Objective(_)));
+        let is_objective = matches!(plan.claim(symptom.property), Some(Claim::Objective(_)));
         of_callers.extend(is_objective.then_some(Promise));
     }
     if matches!(cause, Cause::Failover(_) | Cause::Follower(_) | Cause::Data(..)) {
@@ -224,11 +223,11 @@ fn suspects(diagnosis: &Diagnosis) -> Vec<Guess> {
         of_callers.extend([Workers, Replicas, Rate, Times]);
     }
 
-    let mut subjects: Vec<usize> = diagnosis.block.into_iter().collect();
+    let mut subjects: Vec<usize> = symptom.block.into_iter().collect();
     for target in faults.iter().map(|fault| &plan.targets[fault.target]) {
         if matches!(target.scope, Scope::Zone | Scope::Region) {
             of_subjects.push(Zones);
-            if diagnosis.is_plain_outage() {
+            if symptom.is_plain_outage() {
                 continue;
             }
         }

@@ -4,7 +4,7 @@ use language::assumptions::Answer;
 use serde::{Deserialize, Serialize};
 
 use crate::faults::{self, Cell, Fault, Plan, Table};
-use crate::findings::cause::{Cause, Diagnosis};
+use crate::findings::cause::{Cause, CellSymptom};
 
 /// A variant of the design, and the experiments to repeat on it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -113,14 +113,12 @@ impl Effect {
         // What every seed of the review has shown persists only if every seed still does.
         let mut broken = table.broken_by(experiment);
         broken.retain(|cell| check.needs_all_seeds || !is_erratic(*cell));
-        let diagnoses = broken.into_iter().filter_map(|cell| Diagnosis::of(table, cell));
+        let symptoms = broken.into_iter().filter_map(|cell| CellSymptom::of(table, cell));
         let name = |block| table.plan.block_name(block).to_string();
         Some(Effect {
             breaks_a_promise: cell.broken > 0,
             is_undecided: cell.undecided > 0,
-            causes: diagnoses
-                .map(|diagnosis| (diagnosis.cause, diagnosis.block.map(name)))
-                .collect(),
+            causes: symptoms.map(|symptom| (symptom.cause, symptom.block.map(name))).collect(),
         })
     }
 }

@@ -16,7 +16,7 @@ use language::editor::assumptions;
 use language::keys::key_name;
 use language::model::{Block, BlockId, Edge, Kind, Model};
 
-use super::cause::{Cause, Diagnosis};
+use super::cause::{Cause, CellSymptom};
 use super::{Basis, Harm, Weakness, distinct, identity};
 
 /// The most subjects that a title names.
@@ -158,11 +158,11 @@ pub fn weaknesses(model: &Model) -> Vec<Weakness> {
 }
 
 /// Whether a run only shows what a weakness already states as a fact.
-pub fn explains(weakness: &Weakness, diagnosis: &Diagnosis) -> bool {
+pub fn explains(weakness: &Weakness, symptom: &CellSymptom) -> bool {
     weakness.basis.is_certain()
-        && diagnosis.block.is_some_and(|block| weakness.blocks.contains(&block))
+        && symptom.block.is_some_and(|block| weakness.blocks.contains(&block))
         && matches!(
-            (diagnosis.cause, weakness.rule),
+            (symptom.cause, weakness.rule),
             (Cause::OneZone, "one-zone")
                 | (Cause::Deploy, "deploy-stops-all" | "no-readiness" | "no-drain")
         )
@@ -174,11 +174,11 @@ pub fn predicts(weakness: &Weakness, loss: &Weakness) -> bool {
 }
 
 /// Whether a run shows what a weakness would only predict.
-pub fn is_shown(weakness: &Weakness, diagnosis: &Diagnosis) -> bool {
-    let is_at_its_block = diagnosis.block.is_some_and(|block| weakness.blocks.contains(&block));
-    explains(weakness, diagnosis)
+pub fn is_shown(weakness: &Weakness, symptom: &CellSymptom) -> bool {
+    let is_at_its_block = symptom.block.is_some_and(|block| weakness.blocks.contains(&block));
+    explains(weakness, symptom)
         || is_at_its_block
-            && matches!((diagnosis.cause, weakness.rule), (Cause::Data(..), "volatile-data"))
+            && matches!((symptom.cause, weakness.rule), (Cause::Data(..), "volatile-data"))
 }
 
 fn fold(rule: &Rule, flaws: &[(String, Evidence)]) -> Weakness {

@@ -149,7 +149,7 @@ impl Trace {
         let step = open.and_then(|open| open.current_step(params));
         let state = match (self.past.ended, open.zip(step)) {
             (Some(Outcome::Completed), _) => settled("completed", Hue::Good),
-            (Some(Outcome::Cancelled), _) => settled("ended as compensated", Hue::Quiet),
+            (Some(Outcome::Cancelled), _) => settled("ended as cancelled", Hue::Quiet),
             (None, Some((open, step))) => {
                 let action = params.words(step).action(open.is_compensating());
                 let retry = match open.attempts {

@@ -7,7 +7,7 @@ use super::{Basis, Harm};
 /// It has no cell in the table, so it has no run to open or repair, and by default does not fail a review.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Weakness {
-    /// The rule that has found it, as JSON names it: `pool-exceeds-limit`.
+    /// The rule that has found it, as JSON names it: `pools-exceed-limit`.
     pub rule: &'static str,
     /// One for each of its places.
     pub ids: Vec<FindingId>,

@@ -1,6 +1,6 @@
 //! The command `fix`.
 
-use super::repository::{self, Repository, command};
+use super::repository::{self, Repository};
 use crate::common::program::{json_rows, out, printed, refusal};
 use crate::common::{has, starts};
 

@@ -5,7 +5,7 @@ use std::process::Stdio;
 
 use serde_json::Value;
 
-use super::repository::{Repository, command};
+use super::repository::Repository;
 use crate::common::program::{BROKEN, finding, json_rows, printed, refusal};
 use crate::common::{has, starts};
 use crate::shell::Shell;

@@ -4,7 +4,7 @@ use crate::common::{assessment, result, run, scenario, seeds};
 use kernel::history::Outcome;
 use run::Sim;
 use run::assessment::PropertyResult::{
-    self, Holds, Limitation, NotApplicable, OutsideFaultModel, Violated,
+    Holds, Limitation, NotApplicable, OutsideFaultModel, Violated,
 };
 use search::random::{Options, RandomSearch};
 use view::figure::{describe, draw};

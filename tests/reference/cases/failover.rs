@@ -1,7 +1,7 @@
 //! A primary with replicas: what each mode costs, and which failures it survives.
 
 use crate::common::{result, run};
-use run::assessment::PropertyResult::{self, Holds, NotExercised, Pending};
+use run::assessment::PropertyResult::{Holds, NotExercised, Pending};
 
 /// A chain of t servers needs t + 1 messages in a row, and a primary that waits four, however many replicas it
 /// has (van Renesse and Schneider 2004).

@@ -19,6 +19,17 @@ pub struct Notice {
     pub release: Option<ReleaseOffer>,
     /// Whether it names the user's next step, and so is stale once that is taken.
     pub is_hint: bool,
+    /// What it is about, if its feature has to find it again.
+    pub topic: Option<Topic>,
+}
+
+/// What a notice is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Topic {
+    /// The browser has refused to store work.
+    RefusedWork,
+    /// A whole scenario was pasted onto the canvas.
+    PastedScenario,
 }
 
 impl Notice {
@@ -34,7 +45,14 @@ impl Notice {
 
     /// Gives information.
     pub fn info(text: &str, action: Option<(&'static str, Command)>) -> Notice {
-        Notice { alert: false, text: sentence(text), action, release: None, is_hint: false }
+        Notice {
+            alert: false,
+            text: sentence(text),
+            action,
+            release: None,
+            is_hint: false,
+            topic: None,
+        }
     }
 
     /// One notice with the texts of two. A first sentence that both have is not repeated.
@@ -50,6 +68,7 @@ impl Notice {
             action: self.action.or(next.action),
             release: self.release.or(next.release),
             is_hint: self.is_hint && next.is_hint,
+            topic: self.topic.or(next.topic),
         }
     }
 }

@@ -7,7 +7,7 @@
 use crate::command::Command;
 use crate::effect::Effect;
 use crate::model::Model;
-use crate::notices::Notice;
+use crate::notices::{Notice, Topic};
 use crate::storage::command::StorageCommand;
 use crate::storage::entry::{self, Entry, Saving};
 use crate::storage::known::Unsaved;
@@ -72,7 +72,7 @@ impl Model {
         let Some(unsaved) = self.saved.take_unsaved(key) else { return };
         self.effects.extend(unsaved.saving.in_place_of.map(Effect::RemoveStored));
         if self.saved.unsaved.is_empty() {
-            self.notices.withdraw(|notice| notice.text == REFUSED);
+            self.notices.withdraw(|notice| notice.topic == Some(Topic::RefusedWork));
         }
     }
 
@@ -126,7 +126,11 @@ impl Model {
                 StorageCommand::DownloadAll
             };
             let action = Some(("Download", Command::Storage(download)));
-            self.notify(Notice { action, ..Notice::alert(REFUSED) });
+            self.notify(Notice {
+                action,
+                topic: Some(Topic::RefusedWork),
+                ..Notice::alert(REFUSED)
+            });
 
             let known = self.saved.entries.iter().find(|(_, known)| known.key == *key);
             let replaces = known.map(|(_, known)| known.value.clone());

@@ -11,7 +11,7 @@
 use crate::command::{Command, Edit};
 use crate::effect::Effect;
 use crate::model::Model;
-use crate::notices::Notice;
+use crate::notices::{Notice, Topic};
 use crate::share::link::Opened;
 use crate::startup;
 use crate::startup::update::{UNSAVED, entry_of_tab, from_tab};
@@ -263,8 +263,9 @@ impl Model {
         let open = Command::Storage(StorageCommand::OpenFile("Pasted text".into(), Ok(text)));
         let offer =
             Notice::info("The clipboard has a whole scenario, not blocks", Some(("Open it", open)));
-        self.notices.withdraw(|notice| notice.text == offer.text);
-        self.notify(offer);
+        let topic = Some(Topic::PastedScenario);
+        self.notices.withdraw(|notice| notice.topic == topic);
+        self.notify(Notice { topic, ..offer });
     }
 
     fn open_or_report(&mut self, opened: Result<Opened, String>) {

@@ -92,17 +92,13 @@ fn short_address(pane: &Pane, story: &Scenario) -> Option<String> {
 mod tests {
     use super::*;
     use crate::command::{Command, Edit};
-    use crate::model::Browser;
     use crate::startup::update::StartupSources;
+    use crate::testing::{open, open_from, visit};
     use crate::update::update;
     use kernel::time::Time;
 
-    fn open(fragment: Option<&str>, tab: Option<String>) -> Model {
-        let sources =
-            StartupSources { fragment: fragment.map(Into::into), stored: Vec::new(), tab };
-        let mut model = Model::open(&sources, Browser::still());
-        model.finish_opening();
-        model
+    fn reload(fragment: &str, tab: Option<String>) -> Model {
+        open_from(&StartupSources { tab, ..visit(fragment) })
     }
 
     fn shown(model: &Model) -> &Scenario {
@@ -119,7 +115,7 @@ mod tests {
 
     #[test]
     fn a_story_of_each_pattern_has_a_short_address_that_opens_it() {
-        let mut model = open(None, None);
+        let mut model = open_from(&StartupSources::default());
         assert_eq!(model.fragment(), None);
         for entry in catalogue::loaded() {
             let effects = update(&mut model, Command::OpenPattern(entry.info.id, 1));
@@ -127,15 +123,15 @@ mod tests {
             assert!(effects.contains(&Effect::SetFragment(Some(fragment.clone()))), "{fragment}");
             let title = format!("{} · {} · Faultline", shown(&model).title, entry.info.name);
             assert!(effects.contains(&Effect::SetTitle(title)), "{fragment}");
-            assert_eq!(shown(&open(Some(&fragment), None)), shown(&model));
+            assert_eq!(shown(&open(&fragment)), shown(&model));
         }
     }
 
     #[test]
     fn an_edited_story_has_a_link_until_the_edit_is_undone() {
-        let mut model = open(Some("#github-2018"), None);
+        let mut model = open("#github-2018");
         update(&mut model, Command::Edit(Edit::Seed("77".into())));
-        assert_eq!(shown(&open(model.fragment().as_deref(), None)), shown(&model));
+        assert_eq!(shown(&open(&model.fragment().expect("a link"))), shown(&model));
         update(&mut model, Command::Undo);
         assert_eq!(model.fragment().as_deref(), Some("#github-2018/lost-writes"));
     }
@@ -143,15 +139,15 @@ mod tests {
     #[test]
     fn an_address_names_its_engine_so_that_another_one_can_warn() {
         for start in ["#raft/election", "#fencing/live"] {
-            let mut model = open(Some(start), None);
+            let mut model = open(start);
             update(&mut model, Command::Edit(Edit::Title("Mine".into())));
             let fragment = model.fragment().expect("a link");
-            assert_eq!(*open(Some(&fragment), None).notices, []);
+            assert_eq!(*open(&fragment).notices, []);
 
             let earlier = kernel::REVISION - 1;
             let old =
                 fragment.replace(&format!("&k={}-", kernel::REVISION), &format!("&k={earlier}-"));
-            let text = &open(Some(&old), None).notices[0].text;
+            let text = &open(&old).notices[0].text;
             assert!(
                 text.starts_with(&format!("This link was made with engine {earlier}, ")),
                 "{text}"
@@ -162,20 +158,20 @@ mod tests {
 
     #[test]
     fn a_reload_keeps_the_time_unless_the_address_has_one() {
-        let mut model = open(Some("#fencing"), None);
+        let mut model = open("#fencing");
         update(&mut model, Command::Seek(Time(300_000)));
         let tab = remembered_tab(&mut model);
         for (fragment, at) in [("#fencing", 300_000), ("#fencing&t=0.1s", 100_000), ("#lease", 0)] {
-            assert_eq!(open(Some(fragment), tab.clone()).panes.active().session.now(), Time(at));
+            assert_eq!(reload(fragment, tab.clone()).panes.active().session.now(), Time(at));
         }
     }
 
     #[test]
     fn a_reload_keeps_the_time_of_a_live_run() {
-        let mut model = open(Some("#fencing/live"), None);
+        let mut model = open("#fencing/live");
         update(&mut model, Command::Seek(Time(300_000)));
         let tab = remembered_tab(&mut model);
-        assert_eq!(open(Some("#fencing/live"), tab).panes.active().session.now(), Time(300_000));
+        assert_eq!(reload("#fencing/live", tab).panes.active().session.now(), Time(300_000));
     }
 
     #[test]
@@ -192,7 +188,7 @@ mod tests {
             ("#rafft/x", "There is no pattern “rafft”; did you mean “raft”?"),
             ("#nothing/x", "There is no pattern “nothing”."),
         ] {
-            let model = open(Some(fragment), None);
+            let model = open(fragment);
             assert_eq!(model.notices[0].text, sentence);
             assert!(!model.effects.iter().any(|it| matches!(it, Effect::SetFragment(_))));
         }

@@ -72,6 +72,8 @@ pub mod stage;
 pub mod startup;
 pub mod storage;
 pub mod tables;
+#[cfg(test)]
+mod testing;
 pub mod timeline;
 pub mod traffic;
 pub mod until;

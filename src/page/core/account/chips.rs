@@ -106,8 +106,8 @@ fn repairs(sim: &dyn Sim, fault: &Fault) -> Vec<Action> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::parse;
     use run::faults::injected::injected;
-    use scenario::Scenario;
 
     /// The actions after a change to the first fault, as the run is seen at 4 s.
     fn after(actions: &str, change: FaultChange) -> Option<String> {
@@ -115,7 +115,7 @@ mod tests {
             "faultline 1\npattern raft nodes=3 clients=0\nat {}\nuntil 9s\n",
             actions.replace("; ", "\nat ")
         );
-        let scenario = Scenario::parse(&text, catalogue::loaded()).unwrap();
+        let scenario = parse(&text);
         let mut sim = scenario.start().unwrap();
         sim.seek(Time(4_000_000)).unwrap();
         let lines = scenario.write_actions(&changed(&*sim, &injected(&*sim)[0], change)?);

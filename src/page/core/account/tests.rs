@@ -4,29 +4,16 @@ use crate::account::{Headline, Tone};
 use crate::command::{Command, Edit};
 use crate::comparison::command::{CompareWith, ComparisonCommand};
 use crate::effect::Effect;
-use crate::model::{Browser, Model};
-use crate::startup::update::StartupSources;
+use crate::model::Model;
+use crate::testing::{act, seek};
 use crate::update::{settle, update};
 use kernel::time::Time;
 use observer::Kind;
 
 fn open(fragment: &str) -> Model {
-    let sources = StartupSources { fragment: Some(fragment.into()), stored: Vec::new(), tab: None };
-    let mut model = Model::open(&sources, Browser::still());
-    model.finish_opening();
+    let mut model = crate::testing::open(fragment);
     settle(&mut model, true, false);
     model
-}
-
-fn act(model: &mut Model, text: &str) {
-    update(model, Command::Edit(Edit::ActFromText(text.into())));
-}
-
-fn seek(model: &mut Model, ms: u64) {
-    update(model, Command::Seek(Time(ms * 1_000)));
-    while model.panes.iter().any(|pane| pane.session.goal().is_some()) {
-        update(model, Command::Frame(0.0));
-    }
 }
 
 fn headline(model: &Model) -> &Headline {
@@ -45,11 +32,11 @@ fn doomed_record() -> Model {
 #[test]
 fn a_loss_leads_the_headline_and_the_summary_until_the_cursor_goes_back() {
     let mut model = doomed_record();
-    seek(&mut model, 1_300);
+    seek(&mut model, Time(1_300_000));
     assert_eq!(headline(&model).tone, Tone::Harm);
     assert!(model.snapshot.situation[1].starts_with("1 acknowledged record was lost"));
 
-    seek(&mut model, 100);
+    seek(&mut model, Time(100_000));
     assert_ne!(headline(&model).kind, Kind::Data);
 }
 
@@ -72,7 +59,7 @@ fn each_side_of_a_comparison_has_its_own_headline() {
     let mut model = doomed_record();
     let healthy = CompareWith::Text("faultline 1\npattern kafka\n".into());
     update(&mut model, Command::Comparison(ComparisonCommand::Open(healthy)));
-    seek(&mut model, 2_000);
+    seek(&mut model, Time(2_000_000));
 
     let headlines = model.panes.iter().filter_map(|pane| pane.account.headline.as_ref());
     let kinds: Vec<Kind> = headlines.map(|headline| headline.kind).collect();
@@ -96,7 +83,7 @@ fn a_blocked_property_says_by_what_and_for_how_long() {
 
     act(&mut model, "crash n0 n1 n2");
     act(&mut model, "input c0 put x=1");
-    seek(&mut model, 20_000);
+    seek(&mut model, Time(20_000_000));
     let blockage = model.snapshot.blockages.iter().flatten().next().expect("no majority is up");
     assert!(blockage.starts_with("for ") && blockage.contains("down"), "{blockage}");
 }

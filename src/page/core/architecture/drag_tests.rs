@@ -3,14 +3,15 @@
 use std::rc::Rc;
 
 use super::tests::{diagram, drag, page};
-use crate::command::{Command, Edit};
+use crate::command::Command;
 use crate::model::Model;
 use crate::stage::Stage;
 use crate::stage::pointer::Target;
+use crate::testing::{act, parse, setting};
 use crate::update::update;
 use kernel::ids::NodeId;
 use kernel::time::Time;
-use pattern::editor::{Change, Part};
+use pattern::editor::Change;
 use run::faults::in_force;
 use run::frame::is_cut_off;
 use scenario::Scenario;
@@ -34,10 +35,6 @@ service api
 store db replicas=2 promote=any election=arbiter
 until 20s
 ";
-
-fn parse(text: &str) -> Scenario {
-    Scenario::parse(text, catalogue::ALL).unwrap_or_else(|error| panic!("{error}\n{text}"))
-}
 
 fn open(text: &str) -> Model {
     page(Rc::new(parse(text)), NOW)
@@ -313,7 +310,7 @@ fn a_text_that_does_not_say_cuts_off_the_side_without_users() {
     ] {
         let written = open(&STORE.replace("until", &format!("at 0s {action}\nuntil")));
         let mut typed = open(STORE);
-        update(&mut typed, Command::Edit(Edit::ActFromText(action.into())));
+        act(&mut typed, action);
         for model in [&written, &open(&text(&written)), &typed, &open(&text(&typed))] {
             assert_eq!(said(model), expected, "{action}");
         }
@@ -326,10 +323,7 @@ fn a_dragged_card_stays_cut_off_through_edits_of_the_design() {
     let (api, spot) = (item(&model, "api"), below(&model, 0.5));
     carry(&mut model, &api, spot);
 
-    let replicas = |block: &str, value: &str| {
-        let (part, value) = (Part::Block(block.into()), value.into());
-        Change::Set { part, key: "replicas".into(), value, everywhere: false }
-    };
+    let replicas = |block, value| setting(block, "replicas", value);
     for (change, name) in [
         (replicas("api", "4"), "api"),
         (replicas("db", "3"), "api"),

@@ -10,12 +10,13 @@ use crate::importing::update::for_paste;
 use crate::model::Model;
 use crate::stage::command::{CardsCommand, StageCommand};
 use crate::stage::pointer::Target;
+use crate::testing::{parse, setting};
 use crate::update::update;
 use kernel::ids::Seed;
 use kernel::rng::{Purpose, Rng};
 use kernel::time::Time;
 use pattern::architecture::Kind;
-use pattern::editor::{Change, Part};
+use pattern::editor::Change;
 use scenario::Scenario;
 use scenario::pins::unpinned;
 use view::geometry::{Point, point};
@@ -36,7 +37,7 @@ const OLD_LINK: &str = "https://here/#raft";
 
 fn canvas(statements: &str) -> Model {
     let text = format!("faultline 3\ntitle Mine\npattern design\n{statements}until 100ms\n");
-    let mut model = page(Scenario::parse(&text, catalogue::ALL).unwrap().into(), Time::ZERO);
+    let mut model = page(parse(&text).into(), Time::ZERO);
     update(&mut model, Command::View(crate::views::View::Design));
     model
 }
@@ -206,16 +207,8 @@ fn gesture(model: &mut Model, rng: &mut Rng) -> (&'static str, Vec<String>) {
             return ("disconnect", vec![name(edge.from), name(edge.to)]);
         }
         14 => {
-            let (part, value) = (Part::Block(one.clone()), (1 + below(3)).to_string());
-            update(
-                model,
-                Command::Design(Change::Set {
-                    part,
-                    key: "replicas".into(),
-                    value,
-                    everywhere: false,
-                }),
-            );
+            let count = (1 + below(3)).to_string();
+            update(model, Command::Design(setting(&one, "replicas", &count)));
             return ("set", vec![one]);
         }
         15 => {

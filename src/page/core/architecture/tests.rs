@@ -8,7 +8,7 @@ use crate::stage::Stage;
 use crate::stage::command::StageCommand;
 use crate::stage::pointer::{PointerInput, Press, Target};
 use crate::startup::opening;
-use crate::startup::update::StartupSources;
+use crate::testing::{first_page, parse, seek};
 use crate::update::update;
 use kernel::time::Time;
 use scenario::Scenario;
@@ -35,20 +35,15 @@ seed 1
 ";
 
 pub(super) fn page(scenario: Rc<Scenario>, at: Time) -> Model {
-    let browser = Browser::still();
-    let mut model =
-        Model::open(&StartupSources { fragment: None, stored: Vec::new(), tab: None }, browser);
+    let mut model = first_page(Browser::still());
     update(&mut model, Command::OpenStory(scenario));
-    update(&mut model, Command::Seek(at));
-    while model.panes.active().session.goal().is_some() {
-        update(&mut model, Command::Frame(0.0));
-    }
+    seek(&mut model, at);
     model
 }
 
 /// The shop with some actions, at 3 s.
 fn shop(actions: &str) -> Model {
-    let scenario = Scenario::parse(&format!("{SHOP}{actions}until 5s\n"), catalogue::ALL).unwrap();
+    let scenario = parse(&format!("{SHOP}{actions}until 5s\n"));
     page(Rc::new(scenario), Time(3_000_000))
 }
 
@@ -254,7 +249,7 @@ fn a_block_that_is_looked_for_comes_out_of_its_group() {
         calls.join("; "),
         teams.collect::<String>()
     );
-    let mut model = page(Rc::new(Scenario::parse(&text, catalogue::ALL).unwrap()), Time::ZERO);
+    let mut model = page(Rc::new(parse(&text)), Time::ZERO);
     let before = diagram(&model).plan.clone();
     assert!(before.cards.len() < 100 && said(&model, "db37").is_empty());
     update(&mut model, Command::Stage(StageCommand::FindBlock("DB37".into())));

@@ -119,6 +119,7 @@ impl JobState for ChartRuns {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::parse;
     use crate::workers::messages::{decode, encode};
     use crate::workers::task::Task;
     use kernel::ids::Seed;
@@ -127,7 +128,7 @@ mod tests {
         "faultline 1\npattern retry\nseed 1\nat 1s crash s0\nat 1.5s restart s0\nuntil 3s\n";
 
     fn scenario() -> Rc<Scenario> {
-        Rc::new(Scenario::parse(LATE, catalogue::loaded()).expect("a scenario"))
+        Rc::new(parse(LATE))
     }
 
     /// The bands that so many workers find, which take turns.

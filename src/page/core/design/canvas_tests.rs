@@ -8,15 +8,14 @@ use crate::effect::Effect;
 use crate::model::{Browser, Model};
 use crate::panels::tab::Tab;
 use crate::present::command::PresentCommand;
-use crate::startup::update::StartupSources;
+use crate::testing::{first_page, setting};
 use crate::update::update;
 use language::flow::{FieldTarget, FlowEdit, FlowStep, RequestId, StepField, StepOption};
 use pattern::editor::{Change, Part};
 use view::geometry::Point;
 
 fn page(command: Command) -> Model {
-    let sources = StartupSources { fragment: None, stored: Vec::new(), tab: None };
-    let mut model = Model::open(&sources, Browser::still());
+    let mut model = first_page(Browser::still());
     update(&mut model, command);
     model
 }
@@ -32,10 +31,7 @@ fn press(model: &mut Model, name: &str) {
 }
 
 fn set_replicas(model: &mut Model, name: &str, value: &str) {
-    let part = Part::Block(name.into());
-    let change =
-        Change::Set { part, key: "replicas".into(), value: value.into(), everywhere: false };
-    update(model, Command::Design(change));
+    update(model, Command::Design(setting(name, "replicas", value)));
 }
 
 #[test]

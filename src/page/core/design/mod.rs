@@ -111,12 +111,13 @@ pub fn write_actions(scenario: &Scenario, names: &Names, actions: &[Timed]) -> V
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::parse;
 
     #[test]
     fn implied_blocks_cannot_be_edited() {
         let text = "faultline 3\npattern design\nload users open 1/s\n  do pay.charge\n\
                     service pay autoscale=2..3 at 70%\n  on charge: work 1ms\nedge users -> pay idempotent\n";
-        let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
+        let scenario = parse(text);
         let sim = scenario.start().expect("a run");
         let block =
             |name| stated_block(&scenario, &sim.frame(), sim.names().find(name).expect(name));

@@ -9,6 +9,7 @@ use crate::model::{Browser, Model};
 use crate::startup::update::StartupSources;
 use crate::storage::command::StorageCommand;
 use crate::tables::command::TablesCommand;
+use crate::testing::visit;
 use crate::update::update;
 use crate::workers::pool::Job;
 
@@ -29,8 +30,7 @@ struct Tab {
 
 impl Tab {
     fn load(fragment: &str, remembered: Option<String>) -> Tab {
-        let sources =
-            StartupSources { fragment: Some(fragment.into()), stored: Vec::new(), tab: remembered };
+        let sources = StartupSources { tab: remembered, ..visit(fragment) };
         let mut model = Model::open(&sources, Browser::still());
         let gallery = model.finish_opening();
         let effects = std::mem::take(&mut model.effects);

@@ -96,14 +96,13 @@ fn last(changes: &[Change], panes: &[u32]) -> Option<usize> {
 mod tests {
     use super::*;
     use crate::command::Edit;
+    use crate::testing::session_at;
 
     use kernel::time::Time;
-    use scenario::Scenario;
 
     fn open() -> Session {
         let text = "faultline 1\npattern raft\nseed 1\nuntil 3s\n";
-        let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
-        Session::open(scenario, Time(1_000_000)).expect("a run")
+        session_at(text, Time(1_000_000))
     }
 
     fn edit(history: &mut History, panes: &mut [(u32, &mut Session)], seed: &str) {

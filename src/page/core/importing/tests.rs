@@ -4,10 +4,11 @@ use super::command::{ImportCommand, Origin};
 use super::draft::{Change, Draft, IMPORTER, Source};
 use super::update::{for_files, for_paste, for_paste_in_editor};
 use crate::command::{Command, Edit};
-use crate::model::{Browser, Model};
+use crate::model::Model;
 use crate::shared::Declared;
 use crate::startup::update::StartupSources;
 use crate::storage::command::StorageCommand;
+use crate::testing::open_from;
 use crate::update::update;
 use import::{ArrowKind, Connection, Kind};
 use language::assumptions::Answer;
@@ -30,10 +31,7 @@ struct Page(Model);
 
 impl Page {
     fn new() -> Page {
-        let sources = StartupSources { fragment: None, stored: Vec::new(), tab: None };
-        let mut model = Model::open(&sources, Browser::still());
-        model.finish_opening();
-        Page(model)
+        Page(open_from(&StartupSources::default()))
     }
 
     fn with(files: &[(&str, &str)]) -> Page {

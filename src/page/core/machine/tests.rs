@@ -4,11 +4,10 @@ use crate::command::{Command, Selection};
 use crate::machine::DrawnMachine;
 use crate::model::{Browser, Model};
 use crate::stage::command::StageCommand;
-use crate::startup::update::StartupSources;
+use crate::testing::{first_page, parse};
 use crate::update::update;
 use kernel::ids::NodeId;
 use kernel::time::Time;
-use scenario::Scenario;
 use std::rc::Rc;
 use view::diagram::moves::{Transition, moves};
 
@@ -18,9 +17,8 @@ const CANDIDATE_TO_LEADER: Transition = Transition { role: 0, from: 1, to: 2 };
 const FOLLOWER_TO_LEADER: Transition = Transition { role: 0, from: 0, to: 2 };
 
 fn open(text: &str) -> Model {
-    let sources = StartupSources { fragment: None, stored: Vec::new(), tab: None };
-    let mut model = Model::open(&sources, Browser::still());
-    let scenario = Scenario::parse(&format!("faultline 1\n{text}"), catalogue::ALL).unwrap();
+    let mut model = first_page(Browser::still());
+    let scenario = parse(&format!("faultline 1\n{text}"));
     update(&mut model, Command::OpenStory(Rc::new(scenario)));
     model
 }
@@ -93,7 +91,7 @@ fn the_role_follows_the_selection_and_the_list_and_moves_nothing() {
 #[test]
 fn a_design_without_mechanisms_has_no_machine() {
     let mut model = open("pattern raft\nuntil 2s");
-    let design = Scenario::parse("faultline 3\npattern design\nuntil 2s", catalogue::ALL).unwrap();
+    let design = parse("faultline 3\npattern design\nuntil 2s");
     update(&mut model, Command::OpenStory(Rc::new(design)));
     assert!(model.panes.active().machine.drawn.is_none());
 }

@@ -8,33 +8,20 @@ use crate::present::command::PresentCommand;
 use crate::session::Session;
 use crate::share::link;
 use crate::startup::opening;
-use crate::startup::update::StartupSources;
+use crate::testing::{link_to, seek, visit};
 use crate::update::update;
 use export::{Excerpt, FORMATS};
 use kernel::action::Action;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::value::{ParamKind, Value};
-use scenario::link::Link;
 use scenario::{Note, Scenario};
 use std::rc::Rc;
 
 const MINE: &str = "Look at this before Friday";
 
 fn open(fragment: &str) -> Model {
-    let sources = StartupSources { fragment: Some(fragment.into()), stored: Vec::new(), tab: None };
-    Model::open(&sources, Browser::still())
-}
-
-fn open_text(text: String) -> Model {
-    open(&Link { text, moment: None }.encode().expect("a link"))
-}
-
-fn seek(model: &mut Model, to: Time) {
-    update(model, Command::Seek(to));
-    while model.panes.active().session.goal().is_some() {
-        update(model, Command::Frame(0.0));
-    }
+    Model::open(&visit(fragment), Browser::still())
 }
 
 fn edit(model: &mut Model, edit: Edit) {
@@ -93,7 +80,7 @@ fn compare_all_four(story: &Scenario, at: Time, change: Edit, kept: usize) {
     let mine = Note { at: end, node: Some(NodeId(0)), text: MINE.into() };
     let expected = [&story.notes[..kept], std::slice::from_ref(&mine)].concat();
 
-    let mut sender = open_text(story.to_text());
+    let mut sender = open(&link_to(&story.to_text()));
     edit(&mut sender, Edit::Note(NoteEdit::Write(mine.clone())));
     seek(&mut sender, at);
     edit(&mut sender, change);

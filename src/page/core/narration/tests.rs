@@ -9,7 +9,7 @@ use crate::narration::script::Story;
 use crate::narration::{Caption, Source};
 use crate::notes::command::NoteEdit;
 use crate::startup::opening;
-use crate::startup::update::StartupSources;
+use crate::testing::{first_page, parse, seek};
 use crate::timeline::command::TimelineCommand;
 use crate::update::update;
 use kernel::ids::NodeId;
@@ -29,12 +29,11 @@ const STORY: &str = "faultline 1\ntitle A test\npattern raft\nseed k3f9\nat 0s n
 const FACTS: &str = "%% raft facts\ntitle A test\nat 0s\n  setup\nat 0.5s\n  n3 is Leader\nat 1s\n  action crash n3\n";
 
 fn page() -> Model {
-    let browser = Browser { reduced_motion: false, ..Browser::still() };
-    Model::open(&StartupSources { fragment: None, stored: Vec::new(), tab: None }, browser)
+    first_page(Browser { reduced_motion: false, ..Browser::still() })
 }
 
 fn read(text: &str) -> Rc<Scenario> {
-    Rc::new(Scenario::parse(text, catalogue::loaded()).expect("a scenario"))
+    Rc::new(parse(text))
 }
 
 /// A page on which [`STORY`] is the first story of Raft, and a version of it is open.
@@ -167,10 +166,7 @@ fn a_broken_story_ends_with_its_lesson_and_its_remedy_plays_beside_it() {
         update(&mut model, Command::OpenStory(Rc::clone(story)));
         while let Some(next) = caption(&model).progress.and_then(|it| it.next) {
             assert!(!caption(&model).has_remedy);
-            update(&mut model, Command::Seek(next));
-            while model.panes.active().session.goal().is_some() {
-                update(&mut model, Command::Frame(0.0));
-            }
+            seek(&mut model, next);
         }
         assert_eq!((caption(&model).source, caption(&model).has_remedy), (Source::Lesson, true));
         update(&mut model, Command::Comparison(ComparisonCommand::Remedy));

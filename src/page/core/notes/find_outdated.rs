@@ -63,14 +63,14 @@ fn outdated<'a>(scenario: &Scenario, originals: impl Iterator<Item = &'a Scenari
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::parse;
 
     const STORY: &str = "faultline 1\npattern raft\nseed 1\nat 1s note n0 Leads\nat 2s crash n0\n\
                          at 3s note - Another leads\nuntil 4s\n";
 
     fn changed(from: &str, to: &str) -> Vec<bool> {
-        let read = |text: &str| Scenario::parse(text, catalogue::loaded()).expect("a scenario");
         assert!(STORY.contains(from));
-        let (story, changed) = (read(STORY), read(&STORY.replace(from, to)));
+        let (story, changed) = (parse(STORY), parse(&STORY.replace(from, to)));
         outdated(&changed, [&story].into_iter())
     }
 

@@ -1,22 +1,18 @@
 //! Only the edited note changes, and typed text is kept, in the form and in the dialog for sharing.
 
 use crate::command::Command;
-use crate::model::{Browser, Model};
+use crate::model::Model;
 use crate::notes::command::Fields;
 use crate::notes::command::NoteCommand::{self, Cancel, Close, Delete, Open, Remove, Save, Write};
 use crate::share::command::ShareCommand;
-use crate::startup::update::StartupSources;
+use crate::testing::{link_to, open};
 use crate::update::update;
-use scenario::link::Link;
 
 const STORY: &str =
     "faultline 1\npattern raft\nseed 1\nat 1s note - A\nat 1s note - B\nat 2s note - C\nuntil 3s\n";
 
 fn after(commands: Vec<Command>) -> Model {
-    let link = Link { text: STORY.into(), moment: None }.encode().expect("short");
-    let sources = StartupSources { fragment: Some(link + "&t=1s"), stored: Vec::new(), tab: None };
-    let mut model = Model::open(&sources, Browser::still());
-    model.finish_opening();
+    let mut model = open(&(link_to(STORY) + "&t=1s"));
     model.panes.active_mut().recognise_as_own();
     commands.into_iter().for_each(|command| drop(update(&mut model, command)));
     model

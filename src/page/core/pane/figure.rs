@@ -109,16 +109,14 @@ fn at_least_smallest((width, height): (f64, f64)) -> (f64, f64) {
 #[cfg(test)]
 mod tests {
     use crate::command::Command;
-    use crate::model::{Browser, Model};
-    use crate::startup::update::StartupSources;
+    use crate::model::Browser;
+    use crate::testing::first_page;
     use crate::update::update;
     use std::collections::BTreeSet;
 
     #[test]
     fn playback_draws_the_figure_about_ten_times_a_second() {
-        let sources = StartupSources { fragment: None, stored: Vec::new(), tab: None };
-        let mut model =
-            Model::open(&sources, Browser { reduced_motion: false, ..Browser::still() });
+        let mut model = first_page(Browser { reduced_motion: false, ..Browser::still() });
         update(&mut model, Command::Auto(false));
 
         // Ten seconds of animation frames.

@@ -46,14 +46,14 @@ pub fn blamed(frame: &Frame) -> Vec<RecordId> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use scenario::Scenario;
+    use crate::testing::parse;
 
     #[test]
     fn a_record_is_listed_once_however_many_properties_refer_to_it() {
         // Both halves elect a leader at once.
         let text = "faultline 1\npattern split-brain\nwithout quorum\nseed 1\n\
                     at 1s partition n0 n1 | n2 n3 n4\nuntil 8s\n";
-        let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
+        let scenario = parse(text);
         let mut sim = scenario.start().expect("a run");
         sim.seek(scenario.until).expect("the end");
         let mut frame = sim.frame();

@@ -69,14 +69,13 @@ pub fn cross_us(rate: f64) -> f64 {
 mod tests {
     use super::*;
     use crate::command::Edit;
-    use scenario::Scenario;
+    use crate::testing::session_at;
 
     #[test]
     fn the_messages_at_a_time_do_not_depend_on_the_way_of_the_cursor() {
         let text = "faultline 1\npattern raft\nseed 1\nat 1s partition n0 n1 | n2 n3 n4\n\
                     at 2s heal\nuntil 4s\n";
-        let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
-        let mut session = Session::open(scenario, Time::ZERO).expect("a run");
+        let mut session = session_at(text, Time::ZERO);
         let mut followed = LostMessages::default();
         let mut count_at = |session: &mut Session, ms: u64| {
             session.seek(Time(ms * 1_000)).expect("in range");

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use crate::command::Command;
 use crate::model::{Browser, Model};
 use crate::startup::opening;
-use crate::startup::update::StartupSources;
+use crate::testing::first_page;
 use crate::update::update;
 use kernel::time::Time;
 use run::frame::PropertyStatus;
@@ -126,10 +126,9 @@ fn verdict(story: &Scenario) -> Option<Time> {
 
 fn page() -> Model {
     static CLOCK: AtomicU64 = AtomicU64::new(0);
-    let browser = Browser {
+    first_page(Browser {
         reduced_motion: false,
         clock: || CLOCK.fetch_add(1, Ordering::Relaxed) as f64 / 1_000.0,
         ..Browser::still()
-    };
-    Model::open(&StartupSources { fragment: None, stored: Vec::new(), tab: None }, browser)
+    })
 }

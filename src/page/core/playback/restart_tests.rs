@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use crate::command::{Command, Edit};
 use crate::effect::Effect;
-use crate::model::{Browser, Model};
+use crate::model::Model;
 use crate::playback::SPEEDS;
 use crate::startup::update::StartupSources;
 use crate::storage::command::StorageCommand;
 use crate::storage::entry::Entry;
+use crate::testing::open_from;
 use crate::update::update;
 
 /// What the browser has stored.
@@ -21,14 +22,8 @@ impl Profile {
     }
 
     fn start(&self, fragment: Option<&str>) -> Model {
-        let sources = StartupSources {
-            fragment: fragment.map(Into::into),
-            stored: self.entries(),
-            tab: None,
-        };
-        let mut model = Model::open(&sources, Browser::still());
-        model.finish_opening();
-        model
+        let fragment = fragment.map(Into::into);
+        open_from(&StartupSources { fragment, stored: self.entries(), tab: None })
     }
 
     fn run(&mut self, model: &mut Model, command: Command) {

@@ -1,29 +1,21 @@
 //! Opens links to edited stories, sandboxes and branches, and reads their summaries.
 
 use crate::command::{Command, Edit};
-use crate::model::{Browser, Model};
+use crate::model::Model;
 use crate::received::Place;
 use crate::share::command::ShareCommand;
-use crate::startup::update::StartupSources;
+use crate::testing::{act, link_to, open};
 use crate::update::update;
 use kernel::time::Time;
 use scenario::BranchId;
-use scenario::link::Link;
 
 const COMMIT: &str = "#two-phase-commit/all-vote-yes&t=0s";
-
-fn open(fragment: &str) -> Model {
-    let sources = StartupSources { fragment: Some(fragment.into()), stored: Vec::new(), tab: None };
-    let mut model = Model::open(&sources, Browser::still());
-    model.finish_opening();
-    model
-}
 
 /// Opens a link to what an address shows, with a replacement in its text.
 fn edited(address: &str, from: &str, to: &str) -> Model {
     let text = open(address).panes.active().session.opened().to_text();
     assert!(text.contains(from), "{text}");
-    open(&Link { text: text.replace(from, to), moment: None }.encode().expect("short"))
+    open(&link_to(&text.replace(from, to)))
 }
 
 fn changes(model: &Model) -> Vec<&str> {
@@ -94,13 +86,13 @@ fn a_reply_marks_only_what_it_has_added() {
         let mut author = open(address);
         assert!(!author.replies());
         update(&mut author, Command::Seek(Time(1_000_000)));
-        update(&mut author, Command::Edit(Edit::ActFromText(first.into())));
+        act(&mut author, first);
         add_note(&mut author, "Is this safe?");
 
         let mut reviewer = open(&share(&mut author));
         assert!(reviewer.replies() && reviewer.news().is_empty());
         assert_eq!(reviewer.panes.active().title(), title);
-        update(&mut reviewer, Command::Edit(Edit::ActFromText(second.into())));
+        act(&mut reviewer, second);
         add_note(&mut reviewer, "Not now");
 
         let reply = share(&mut reviewer);

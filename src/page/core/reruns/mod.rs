@@ -233,6 +233,7 @@ impl JobState for Reruns {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::parse;
     use crate::workers::messages::{decode, encode};
     use crate::workers::task::Task;
 
@@ -252,7 +253,7 @@ mod tests {
     }
 
     fn scenario() -> Rc<Scenario> {
-        Rc::new(Scenario::parse(STORM, catalogue::loaded()).expect("a scenario"))
+        Rc::new(parse(STORM))
     }
 
     #[test]

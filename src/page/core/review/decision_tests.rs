@@ -5,6 +5,7 @@ use crate::review::command::ReviewCommand;
 use crate::review::crew::Status;
 use crate::review::tests::Page;
 use crate::storage::{convert, format};
+use crate::testing::{link_to, parse};
 use language::decisions::{Decision, DecisionEdit, DecisionKind};
 use pattern::editor::{Change, Part};
 use review::findings::Changes;
@@ -100,7 +101,7 @@ fn a_finding_opens_the_run_that_has_its_notes() {
     page.review(open.clone());
     let shown =
         page.model.panes.active().session.scenario().to_text() + "at 1s note pay Ask the bank\n";
-    let noted = scenario::Scenario::parse(&shown, catalogue::loaded()).unwrap();
+    let noted = parse(&shown);
     page.press(Command::Edit(Edit::Typed(noted.into())));
 
     page.press(Command::ShowBranch(scenario::BranchId::Trunk));
@@ -129,7 +130,7 @@ fn a_received_document_lists_its_findings_before_any_run() {
     let recalled = findings.entries().iter().map(review::report::Recalled::of).collect();
     let recap = export::report::recap::Recap::new(&study.scenario, "2 Jan 2027".into(), recalled);
     let title = author.table().findings.cards[0].title.clone();
-    let link = scenario::link::Link { text: DESIGN.into(), moment: None }.encode().unwrap();
+    let link = link_to(DESIGN);
     let open = |packed: &str| Page::at(Some(format!("{link}&reviewed={packed}")), vec![0]);
 
     let mut reader = open(&recap.pack().unwrap());

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use crate::command::{Command, Edit};
 use crate::effect::Effect;
-use crate::model::{Browser, Model};
+use crate::model::Model;
 use crate::reruns::Question;
 use crate::reruns::command::RerunsCommand;
 use crate::review::command::ReviewCommand;
@@ -12,17 +12,16 @@ use crate::review::crew::Status;
 use crate::review::shown::{FaultTable, ReviewPanel};
 use crate::review::update::REVIEWER;
 use crate::startup::update::StartupSources;
+use crate::testing::{link_to, open_from, parse, setting};
 use crate::update::update;
 use crate::views::View;
 use crate::workers::messages::{Response, decode, encode};
 use crate::workers::pool::{Job, PAGE, WorkerEvent};
 use crate::workers::task::Task;
-use pattern::editor::{Change, Part};
 use review::faults::Mode;
 use review::findings::{Basis, Harm};
 use review::stages::Review;
 use scenario::Scenario;
-use scenario::link::Link;
 
 /// While pay is slow, the retry charges again.
 const DESIGN: &str = "faultline 3
@@ -50,11 +49,11 @@ pub struct Page {
 
 impl Page {
     fn open(workers: Vec<u32>) -> Page {
-        Page::at(Link { text: DESIGN.into(), moment: None }.encode().ok(), workers)
+        Page::at(Some(link_to(DESIGN)), workers)
     }
 
     pub fn with(text: &str) -> Page {
-        Page::at(Link { text: text.into(), moment: None }.encode().ok(), vec![0, 1])
+        Page::at(Some(link_to(text)), vec![0, 1])
     }
 
     /// A page whose review has all its findings.
@@ -82,7 +81,7 @@ impl Page {
     pub fn reloaded(&mut self) -> Page {
         self.model.show_address();
         self.model.remember_tab();
-        let mut sources = StartupSources { fragment: None, stored: Vec::new(), tab: None };
+        let mut sources = StartupSources::default();
         for effect in std::mem::take(&mut self.model.effects) {
             match effect {
                 Effect::SetFragment(fragment) => sources.fragment = fragment,
@@ -98,8 +97,7 @@ impl Page {
     }
 
     fn of(sources: &StartupSources, workers: Vec<u32>) -> Page {
-        let mut model = Model::open(sources, Browser::still());
-        model.finish_opening();
+        let mut model = open_from(sources);
         model.reviewer = Some(&REVIEWER);
         let mut page = Page { model, events: VecDeque::new(), workers };
         page.press(Command::Frame(0.0));
@@ -149,9 +147,7 @@ impl Page {
     }
 
     pub fn set(&mut self, block: &str, key: &str, value: &str) {
-        let part = Part::Block(block.into());
-        let change = Change::Set { part, key: key.into(), value: value.into(), everywhere: false };
-        self.press(Command::Design(change));
+        self.press(Command::Design(setting(block, key, value)));
     }
 
     fn experiments(&self) -> &Review {
@@ -197,7 +193,7 @@ fn recovery_has_a_chain_only_once_the_run_is_long_enough_to_be_stuck() {
     let mut page = Page::open(vec![0]);
     let without_promise =
         DESIGN.replace("promise charged at most once\n", "").replace("150ms", "5s");
-    let scenario = Scenario::parse(&without_promise, catalogue::loaded()).expect("a scenario");
+    let scenario = parse(&without_promise);
     page.press(Command::Edit(Edit::Replace(scenario.into())));
     page.work(usize::MAX);
     assert!(page.model.panes.active().review.chain.is_none());
@@ -233,9 +229,7 @@ fn a_stopped_table_continues_and_stays_while_its_cells_are_opened() {
     page.review(ReviewCommand::Open(finding));
     assert!(page.model.panes.active().session.assessments()[1].result.is_broken());
     assert_eq!((page.document().branches.len(), &page.table().status), (0, &Status::Done));
-    let read =
-        Scenario::parse(&page.document().to_text(), catalogue::loaded()).expect("a scenario");
-    assert_eq!(&read, page.document());
+    assert_eq!(&parse(&page.document().to_text()), page.document());
 }
 
 #[test]
@@ -274,7 +268,7 @@ fn the_chain_is_about_the_promise_of_the_opened_cell() {
     let mut page = Page::open(vec![0, 1]);
     let two_promises =
         DESIGN.replace("at 1s input pay latency 150ms", "promise 99% of users succeed");
-    let scenario = Scenario::parse(&two_promises, catalogue::loaded()).expect("a scenario");
+    let scenario = parse(&two_promises);
     page.press(Command::Edit(Edit::Replace(scenario.into())));
     page.press(Command::View(View::Compare));
     page.work(usize::MAX);
@@ -304,8 +298,8 @@ fn the_capacity_is_measured_on_request_and_goes_with_its_design() {
     let capacity = page.panel().capacity.as_ref().expect("a capacity");
     assert!(capacity.status == Status::Done && capacity.plot.is_some() && !capacity.is_exceeded);
 
-    let slower = Scenario::parse(&DESIGN.replace("work 10ms", "work 5s"), catalogue::loaded());
-    page.press(Command::Edit(Edit::Typed(slower.expect("a scenario").into())));
+    let slower = parse(&DESIGN.replace("work 10ms", "work 5s"));
+    page.press(Command::Edit(Edit::Typed(slower.into())));
     assert!(page.panel().capacity.is_none());
 }
 
@@ -316,8 +310,8 @@ fn a_map_of_loads_stays_while_its_cells_are_opened_and_goes_with_its_design() {
     page.press(Command::Reruns(RerunsCommand::Open(0)));
     assert!(page.model.search.reruns.is_some());
 
-    let slower = Scenario::parse(&DESIGN.replace("work 10ms", "work 5s"), catalogue::loaded());
-    page.press(Command::Edit(Edit::Typed(slower.expect("a scenario").into())));
+    let slower = parse(&DESIGN.replace("work 10ms", "work 5s"));
+    page.press(Command::Edit(Edit::Typed(slower.into())));
     assert!(page.model.panes.active().session.scenario().to_text().contains("work 5s"));
     assert!(page.model.search.reruns.is_none());
 }

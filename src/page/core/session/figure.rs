@@ -44,14 +44,13 @@ impl Session {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::session_at;
     use kernel::action::Action;
     use kernel::ids::NodeId;
-    use scenario::Scenario;
 
     #[test]
     fn a_figure_is_derived_once_for_each_moment() {
-        let scenario = Scenario::parse("faultline 1\npattern raft\nuntil 2s", catalogue::ALL);
-        let mut session = Session::open(scenario.unwrap(), Time::ZERO).unwrap();
+        let mut session = session_at("faultline 1\npattern raft\nuntil 2s", Time::ZERO);
         let first = session.figure().unwrap();
         assert!(Rc::ptr_eq(&first, &session.figure().unwrap()));
 

@@ -6,13 +6,14 @@ use crate::command::Edit;
 use crate::history::History;
 use crate::notes::command::NoteEdit;
 use crate::session::{GRACE, LONGEST, Session};
+use crate::testing::{parse, session_at};
 
 use kernel::action::{Action, LinkSettings, Ppm};
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::limits::RECORDS_MAX;
 use kernel::time::{Duration, Time};
-use scenario::{BranchId, Note, Scenario};
+use scenario::{BranchId, Note};
 use std::ops::{Deref, DerefMut};
 use std::rc::Rc;
 
@@ -71,8 +72,7 @@ impl Edited {
 }
 
 fn open(at_ms: u64) -> Edited {
-    let scenario = Scenario::parse(RAFT, catalogue::loaded()).expect("a scenario");
-    Edited::new(Session::open(scenario, Time(at_ms * 1_000)).expect("a run"))
+    Edited::new(session_at(RAFT, Time(at_ms * 1_000)))
 }
 
 /// Moves the cursor to its goal.
@@ -386,7 +386,7 @@ fn the_shown_branch_stays_when_an_earlier_one_is_removed() {
 fn what_a_search_found_is_shown_as_a_branch() {
     let mut session = open(1_000);
     let found = "faultline 1\npattern raft nodes=3\nseed 9\nat 0.5s crash n0\nuntil 2s\n";
-    let found = Rc::new(Scenario::parse(found, catalogue::loaded()).expect("a scenario"));
+    let found = Rc::new(parse(found));
     for _ in 0..2 {
         session.edit(Edit::Adopt("Found".into(), Rc::clone(&found))).expect("there is room");
     }
@@ -431,10 +431,7 @@ fn comparing_branches_does_not_move_the_cursor() {
 
 /// One edit of each kind; each of them changes the document.
 fn edits() -> Vec<Edit> {
-    let other = |seed: &str| {
-        let text = RAFT.replace("k3f9", seed);
-        Rc::new(Scenario::parse(&text, catalogue::loaded()).expect("a scenario"))
-    };
+    let other = |seed: &str| Rc::new(parse(&RAFT.replace("k3f9", seed)));
     let note = |text: &str| Note { at: Time(1_150_000), node: None, text: text.into() };
     let network = LinkSettings { loss: Ppm(5_000), ..LinkSettings::default() };
     vec![
@@ -463,7 +460,7 @@ fn every_kind_of_edit_can_be_taken_back_and_made_again() {
     for edit in edits() {
         let branch = "branch What if from 1s\nat 1s crash n0\nat 1.1s note n0 Look here\n";
         let text = format!("{RAFT}{branch}");
-        let scenario = Scenario::parse(&text, catalogue::loaded()).expect("a scenario");
+        let scenario = parse(&text);
         let session = Session::open_branch(scenario, BranchId::Branch(0), Time(1_200_000));
         let mut session = session.map(Edited::new);
         let session = session.as_mut().expect("a run");
@@ -513,8 +510,7 @@ fn undo_returns_to_the_first_document_at_its_time() {
 fn a_story_that_is_begun_starts_at_its_beginning_and_keeps_its_end() {
     let mut session = open(90_000);
     arrive(&mut session);
-    let short =
-        Scenario::parse(&RAFT.replace("k3f9", "1"), catalogue::loaded()).expect("a scenario");
+    let short = parse(&RAFT.replace("k3f9", "1"));
     session.edit(Edit::Replace(Rc::new(short))).expect("can be done");
     assert_eq!((session.now(), session.scenario().until), (Time::ZERO, Time(3_000_000)));
     session.undo().expect("can be undone");
@@ -534,8 +530,7 @@ fn the_same_document_at_another_moment_is_no_change() {
 #[test]
 fn a_change_just_before_the_limit_of_records_is_a_change() {
     let text = "faultline 1\npattern raft nodes=9 clients=0 heartbeat=1ms\nuntil 3600s\n";
-    let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
-    let mut session = Session::open(scenario, Time::ZERO).expect("a run");
+    let mut session = session_at(text, Time::ZERO);
     session.seek(LONGEST).expect("on its way");
     // Stops when fewer records are left than one portion.
     while session.sim().position() < RECORDS_MAX - PORTION {
@@ -555,8 +550,7 @@ fn a_change_just_before_the_limit_of_records_is_a_change() {
 fn a_typed_action_can_name_a_block_or_a_zone() {
     let text = "faultline 3\npattern design\nregion east zones=2\nload users open 1/s\n  do api.ask\n\
                 service api replicas=4\n  on ask: work 1ms\n";
-    let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
-    let mut session = Session::open(scenario, Time(1_000_000)).expect("a run");
+    let mut session = session_at(text, Time(1_000_000));
     for action in ["deploy api", "crash zone east-a"] {
         session.edit(Edit::ActFromText(action.into())).expect(action);
         let text = session.document().to_text();
@@ -568,7 +562,7 @@ fn a_typed_action_can_name_a_block_or_a_zone() {
 fn bully_after(edit: &str, written: impl Fn(String) -> String) -> Vec<Action> {
     let bully = catalogue::ALL.iter().find(|entry| entry.info.id == "bully").unwrap();
     let text = written(crate::startup::opening::nth(bully, 0).unwrap().to_text());
-    let scenario = Scenario::parse(&text, catalogue::ALL).unwrap();
+    let scenario = parse(&text);
     let mut session = Session::open(scenario.clone(), Time(1_000)).unwrap();
 
     let before = session.edit(Edit::ActFromText(edit.into())).unwrap().unwrap();

@@ -222,6 +222,7 @@ pub(super) fn file_name(title: &str, otherwise: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::session_at;
 
     use export::FORMATS;
 
@@ -242,10 +243,8 @@ mod tests {
 
     /// The picture that compares two scenarios at one second. The second one is an edited story.
     fn compared(texts: [&str; 2]) -> String {
-        let [mut left, mut right] = texts.map(|text| {
-            let scenario = Scenario::parse(&format!("faultline 3\n{text}"), catalogue::loaded());
-            Session::open(scenario.expect("a scenario"), Time(1_000_000)).expect("a run")
-        });
+        let [mut left, mut right] =
+            texts.map(|text| session_at(&format!("faultline 3\n{text}"), Time(1_000_000)));
         let file = create_pair([(&mut left, false), (&mut right, true)], &FORMATS[0], false);
         file.expect("a picture").text().into_owned()
     }
@@ -294,8 +293,7 @@ mod tests {
     #[test]
     fn a_stretch_is_read_as_people_write_it() {
         let text = "faultline 1\npattern raft\nseed 1\nuntil 3s\n";
-        let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
-        let session = Session::open(scenario, Time(1_000_000)).expect("a run");
+        let session = session_at(text, Time(1_000_000));
         let read = |from: &str, to: &str| read(&[from.into(), to.into()], &session);
         assert_eq!(read("300ms", " 1.2 "), Ok([Time(300_000), Time(1_200_000)]));
         assert!(read("1s", "0.5s").is_err_and(|it| it.contains("before it begins")));

@@ -207,6 +207,7 @@ fn message(name: &str, names: &Names) -> Option<Selection> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::parse;
 
     use kernel::ids::{MessageId, NodeId};
 
@@ -225,7 +226,7 @@ mod tests {
     fn a_link_opens_the_branch_that_was_shared() {
         let text = "faultline 1\npattern raft\nseed 1\nuntil 3s\nbranch A from 1s\n\
                     at 1s crash n0\nbranch B from 2s\nat 2s crash n1\n";
-        let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
+        let scenario = parse(text);
         let mut session = Session::open_branch(scenario, BranchId::Branch(1), Time(2_500_000));
         let session = session.as_mut().expect("a run");
         let link = fragment(session, Selection::Nothing).expect("short");
@@ -239,7 +240,7 @@ mod tests {
     #[test]
     fn a_link_to_the_start_shows_the_branch_too() {
         let text = "faultline 1\npattern raft\nuntil 3s\nbranch A from 1s\nat 1s crash n0\n";
-        let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
+        let scenario = parse(text);
         let session = Session::open_branch(scenario, BranchId::Branch(0), Time(1_500_000));
         let session = session.expect("a run");
         let opened = open(&to_the_start(&session).expect("short")).expect("a link");

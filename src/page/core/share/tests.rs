@@ -9,10 +9,9 @@ use crate::present::command::PresentCommand;
 use crate::share::command::{Copied, CopyTarget, ShareCommand, ShareTab};
 use crate::share::export_file::EXPORTER;
 use crate::share::releases::ReleaseOffer;
-use crate::startup::update::StartupSources;
+use crate::testing::{link_to, visit};
 use crate::update::{settle, update};
 use kernel::REVISION;
-use scenario::link::Link;
 
 const STORY: &str =
     "faultline 1\npattern raft\nseed 1\nat 1s note - Early\nat 3s note - Late\nuntil 4s\n";
@@ -26,8 +25,7 @@ fn open(fragment: &str) -> (Model, Vec<String>) {
         address: "https://here/site/v/0.9.0/".into(),
         ..Browser::still()
     };
-    let sources = StartupSources { fragment: Some(fragment.into()), stored: Vec::new(), tab: None };
-    let mut model = Model::open(&sources, browser);
+    let mut model = Model::open(&visit(fragment), browser);
     model.finish_opening();
     let mut effects = settle(&mut model, true, false);
     while model.panes.active().session.goal().is_some() {
@@ -41,19 +39,15 @@ fn open(fragment: &str) -> (Model, Vec<String>) {
     (model, fetched.collect())
 }
 
-fn link(text: &str) -> String {
-    Link { text: text.into(), moment: None }.encode().expect("short")
-}
-
 /// The links to a time and to the start of the story, as the page shares them if the previous engine
 /// gives the story the run of `run`.
 fn shared(run: &str, at: &str) -> [String; 2] {
-    let (mut model, _) = open(&format!("{}&t={at}", link(run)));
+    let (mut model, _) = open(&format!("{}&t={at}", link_to(run)));
     update(&mut model, Command::Share);
     model.sharing.shared.expect("the dialog").addresses.map(|address| {
         let parameters = &address[address.find("&k=").expect("checkpoints")..];
         let parameters = parameters.replace(&format!("&k={REVISION}"), &format!("&k={PREVIOUS}"));
-        link(STORY) + &parameters.replace(&format!("&e={REVISION}"), &format!("&e={PREVIOUS}"))
+        link_to(STORY) + &parameters.replace(&format!("&e={REVISION}"), &format!("&e={PREVIOUS}"))
     })
 }
 
@@ -136,7 +130,7 @@ fn the_newest_release_of_that_engine_is_offered_if_the_site_has_one() {
 fn the_flags_stay_with_their_scenario_and_appear_on_slides() {
     let (mut model, _) = open(&diverging("3s")[0]);
     update(&mut model, Command::Edit(Edit::Title("Mine".into())));
-    update(&mut model, Command::FragmentChanged(link(&STORY.replace("seed 1", "seed 2"))));
+    update(&mut model, Command::FragmentChanged(link_to(&STORY.replace("seed 1", "seed 2"))));
     assert_eq!(model.panes.active().overtaken.notes, [None, None]);
     update(&mut model, Command::Undo);
     update(&mut model, Command::Present(PresentCommand::Start));
@@ -147,7 +141,7 @@ fn the_flags_stay_with_their_scenario_and_appear_on_slides() {
 
 #[test]
 fn before_the_first_request_there_is_no_history_to_export() {
-    let (mut model, _) = open(&format!("{}&t=0.05s", link(STORY)));
+    let (mut model, _) = open(&format!("{}&t=0.05s", link_to(STORY)));
     model.sharing.exporter = Some(&EXPORTER);
     let jepsen = EXPORTER.formats.iter().position(|format| format.id == "jepsen");
     update(&mut model, Command::Share);
@@ -165,7 +159,7 @@ fn before_the_first_request_there_is_no_history_to_export() {
 
 #[test]
 fn a_link_that_changes_is_copied_again() {
-    let (mut model, _) = open(&format!("{}&t=1s", link(STORY)));
+    let (mut model, _) = open(&format!("{}&t=1s", link_to(STORY)));
     update(&mut model, Command::Share);
     for change in [
         ShareCommand::Slides(true),

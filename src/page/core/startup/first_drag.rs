@@ -68,8 +68,7 @@ mod tests {
     const NODE: NodeId = NodeId(0);
 
     fn first_picture() -> Model {
-        let sources = StartupSources { fragment: None, stored: Vec::new(), tab: None };
-        first_visit::open(&sources, Browser::still())
+        first_visit::open(&StartupSources::default(), Browser::still())
     }
 
     /// Presses the node, and releases it at a point or where it is. Returns what has become of the release.

@@ -57,6 +57,7 @@ fn stories_of(entry: &Entry) -> impl Iterator<Item = Scenario> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::parse;
     use kernel::time::Duration;
 
     #[test]
@@ -78,8 +79,7 @@ mod tests {
                     at 0.45s note n3 n3 is the leader of term 1. Drag it away from the others, and see \
                     what they do without it\nuntil 3s\n";
         assert_eq!(session.document().to_text(), text);
-        let read = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
-        assert_eq!(read, **session.document());
+        assert_eq!(parse(text), **session.document());
     }
 
     #[test]

@@ -2,29 +2,16 @@
 
 use crate::command::Command;
 use crate::effect::Effect;
-use crate::model::{Browser, Model};
 use crate::startup::opening::TITLE;
-use crate::startup::update::StartupSources;
+use crate::testing::{link_to, open};
 use crate::update::update;
 use kernel::time::Time;
-use scenario::link::Link;
 
 const RAFT: &str = "faultline 1\ntitle A test\npattern raft\nseed k3f9\nuntil 3s\n";
 
-fn open(fragment: &str) -> Model {
-    let sources = StartupSources { fragment: Some(fragment.into()), stored: Vec::new(), tab: None };
-    let mut model = Model::open(&sources, Browser::still());
-    model.finish_opening();
-    model
-}
-
-fn link(text: &str) -> String {
-    Link { text: text.into(), moment: None }.encode().expect("short")
-}
-
 #[test]
 fn an_invalid_link_gives_one_message_and_stays_in_the_address_bar() {
-    let valid = link(RAFT);
+    let valid = link_to(RAFT);
     let middle = valid.find('&').expect("a checksum") / 2;
     let mut damaged = valid.clone();
     damaged.replace_range(middle..=middle, if &valid[middle..=middle] == "A" { "B" } else { "A" });
@@ -34,8 +21,8 @@ fn an_invalid_link_gives_one_message_and_stays_in_the_address_bar() {
         (valid.replacen("#1", "#2", 1), "newer"),
         (valid[..middle].trim_end_matches('z').into(), "cut off"),
         (damaged, "damaged"),
-        (link(&RAFT.replace("raft", "raft nodes=4000")), "4000"),
-        (link(&RAFT.replace("A test", "A \u{202e}test")), "U+202E"),
+        (link_to(&RAFT.replace("raft", "raft nodes=4000")), "4000"),
+        (link_to(&RAFT.replace("A test", "A \u{202e}test")), "U+202E"),
     ] {
         let model = open(&fragment);
         let [notice] = &model.notices[..] else { panic!("{fragment}: {:?}", &*model.notices) };
@@ -59,7 +46,7 @@ fn the_message_about_an_address_goes_when_it_is_corrected() {
 fn the_digest_of_a_late_time_is_compared_when_the_run_has_reached_it() {
     let arrive = |digest: u64| {
         let mut model =
-            open(&format!("{}&t=100s&e={}&d={digest:016x}", link(RAFT), kernel::REVISION));
+            open(&format!("{}&t=100s&e={}&d={digest:016x}", link_to(RAFT), kernel::REVISION));
         assert!(model.is_seeking() && model.notices.is_empty());
         while model.is_seeking() {
             update(&mut model, Command::Frame(0.0));

@@ -31,6 +31,7 @@ const EARLIER: [&str; 2] = ["faultline.kept", "faultline.work"];
 pub(crate) const UNSAVED: &str = "unsaved ";
 
 /// What the page can open.
+#[derive(Default)]
 pub struct StartupSources {
     /// The fragment in the address bar.
     pub fragment: Option<String>,

@@ -92,6 +92,7 @@ mod tests {
     use super::*;
     use crate::storage::entry::Entry;
     use crate::storage::{file, format};
+    use crate::testing::{parse, session_at};
 
     const RAFT: &str = "faultline 1\npattern raft\nseed 1\nuntil 3s\n";
 
@@ -104,7 +105,7 @@ mod tests {
     fn work_is_found_again_in_the_branch_and_at_the_moment_where_it_was_left() {
         let text = format!("{RAFT}branch Crash in time from 1s\nat 1s crash n0\n");
         for branch in [BranchId::Branch(0), BranchId::Trunk] {
-            let scenario = Scenario::parse(&text, catalogue::loaded()).expect("a scenario");
+            let scenario = parse(&text);
             let session = Session::open_branch(scenario, branch, Time(1_500_000)).expect("a run");
             let again = stored(&save(&session, None)).session;
             assert_eq!((again.branch(), again.now()), (branch, Time(1_500_000)));
@@ -181,8 +182,7 @@ mod tests {
     }
 
     fn at(us: u64) -> Session {
-        let scenario = Scenario::parse(RAFT, catalogue::loaded()).expect("a scenario");
-        Session::open(scenario, Time(us)).expect("a run")
+        session_at(RAFT, Time(us))
     }
 
     /// Values that the page stored before it used JSON.

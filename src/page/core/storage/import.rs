@@ -70,8 +70,8 @@ fn opens(line: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::link_to;
     use kernel::time::Time;
-    use scenario::link::Link;
 
     const RAFT: &str = "faultline 1\ntitle A test\npattern raft\nseed 1\nuntil 3s\n";
 
@@ -81,7 +81,7 @@ mod tests {
 
     #[test]
     fn a_scenario_is_taken_bare_in_a_block_and_as_a_link() {
-        let packed = Link { text: RAFT.into(), moment: None }.encode().expect("short");
+        let packed = link_to(RAFT);
         let fenced = format!("# A review\n\nSee:\n\n```faultline\n{RAFT}```\n\nAnd so on.\n");
         let tildes = fenced.replace("```", "~~~").replace('\n', "\r\n");
         let commented = format!("# Ours\n\n{RAFT}");

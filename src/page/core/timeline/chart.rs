@@ -346,14 +346,12 @@ fn actions(session: &Session) -> &[Timed] {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    use scenario::Scenario;
+    use crate::testing::session_at;
 
     #[test]
     fn the_marker_of_an_action_without_effect_says_so() {
         let text = "faultline 1\npattern raft clients=0\nseed 1\nat 0.5s crash n1\nat 1s crash n1\nuntil 2s\n";
-        let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
-        let mut session = Session::open(scenario, Time(2_000_000)).expect("a run");
+        let mut session = session_at(text, Time(2_000_000));
         let mut timeline = Timeline::new(5);
         timeline.extend(session.sim().records());
         let view = TimelineView::of(

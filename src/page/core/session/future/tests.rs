@@ -6,9 +6,10 @@ use crate::comparison::table::{count, counted};
 use crate::events::{EventTable, Listing};
 use crate::pane::Pane;
 use crate::share::export_file::create;
+use crate::testing::{parse, session_at};
 use crate::timeline::TimelineState;
 use kernel::ids::RecordId;
-use scenario::{BranchId, Scenario};
+use scenario::BranchId;
 use view::timeline::window::Window;
 
 /// About 35,000 records a second.
@@ -26,12 +27,8 @@ at 4s input bank reset
 until 40s
 ";
 
-fn scenario() -> Scenario {
-    Scenario::parse(BUSY, catalogue::loaded()).expect("a scenario")
-}
-
 fn pane() -> Pane {
-    let session = Session::open(scenario(), Time::ZERO).expect("a run");
+    let session = session_at(BUSY, Time::ZERO);
     let state = TimelineState::read("space-time 45");
     let room = crate::pane::scene::SceneRoom { size: (900.0, 500.0), can_scroll: true };
     let mut pane = Pane::new(session, Selection::Nothing, None, true, room, state);
@@ -56,7 +53,7 @@ fn go(pane: &mut Pane, seconds: u64) {
 fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
     let mut pane = pane();
     let mut table = EventTable::searching("bank", 20);
-    let mut plain = scenario().start().expect("a run");
+    let mut plain = parse(BUSY).start().expect("a run");
     plain.forget();
     for seconds in [35, 12, 30] {
         go(&mut pane, seconds);
@@ -108,9 +105,9 @@ fn results_are_those_of_a_run_without_records_and_readers_follow_the_window() {
 fn exports_and_comparisons_recall_the_records_that_they_need() {
     let mut pane = pane();
     go(&mut pane, 35);
-    let mut whole = scenario().start().expect("a run");
+    let mut whole = parse(BUSY).start().expect("a run");
     whole.seek(Time(5_010_000)).expect("no limit");
-    let (range, scenario) = (["5s", "5.01s"].map(String::from), scenario());
+    let (range, scenario) = (["5s", "5.01s"].map(String::from), parse(BUSY));
     for format in export::FORMATS.iter().filter(|it| it.subject == export::Subject::Records) {
         let file = create((&mut pane.session, false), format, &range, false).expect("it is short");
         let mut expected = Vec::new();
@@ -123,8 +120,7 @@ fn exports_and_comparisons_recall_the_records_that_they_need() {
     }
 
     go(&mut pane, 30);
-    let crashing = BUSY.replace("until", "at 30s crash bank\nuntil");
-    let crashing = Scenario::parse(&crashing, catalogue::loaded()).expect("a scenario");
+    let crashing = parse(&BUSY.replace("until", "at 30s crash bank\nuntil"));
     pane.session.edit(Edit::Adopt("Crash".into(), crashing.into())).expect("a trial");
     go(&mut pane, 31);
     let found = pane.session.compare(BranchId::Trunk).expect("both run").found;
@@ -154,7 +150,7 @@ fn loads_that_are_certain_to_exceed_the_limit_are_refused() {
         load("a"),
         load("b")
     );
-    let scenario = Scenario::parse(&text, catalogue::loaded()).expect("a scenario");
+    let scenario = parse(&text);
     let sentence = Session::open(scenario, Time::ZERO).err().expect("it is refused");
     assert!(sentence.ends_with("until 3600s, above the limit of 3000000000 records"), "{sentence}");
 }

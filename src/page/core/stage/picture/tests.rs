@@ -6,17 +6,16 @@ use crate::session::Session;
 use crate::stage::picture::{Picture, USUAL_SIZE};
 use crate::stage::pointer::Pointer;
 use crate::stage::pointer::Target;
+use crate::testing::{parse, session_at};
 
 use kernel::action::Action;
 use kernel::ids::NodeId;
 use kernel::time::Time;
-use scenario::Scenario;
 use view::geometry::{Point, point};
 
-fn raft() -> (Session, Picture) {
-    let text = "faultline 1\npattern raft\nseed k3f9\nuntil 3s\n";
-    let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
-    let session = Session::open(scenario, Time(1_000_000)).expect("a run");
+fn at_one_second(pattern: &str) -> (Session, Picture) {
+    let text = format!("faultline 1\npattern {pattern}\nseed k3f9\nuntil 3s\n");
+    let session = session_at(&text, Time(1_000_000));
     let picture = Picture::new(&session, USUAL_SIZE);
     (session, picture)
 }
@@ -45,7 +44,7 @@ const N: [NodeId; 5] = [NodeId(0), NodeId(1), NodeId(2), NodeId(3), NodeId(4)];
 
 #[test]
 fn dragging_a_node_away_partitions_it_and_back_heals_it() {
-    let (mut session, mut picture) = raft();
+    let (mut session, mut picture) = at_one_second("raft");
     let from = picture.shown().at(N[4]);
     let command = drag(&mut picture, Target::Node(N[4]), from, point(40.0, from.y), false);
     act(&mut session, &mut picture, command);
@@ -69,7 +68,7 @@ fn dragging_a_node_away_partitions_it_and_back_heals_it() {
 
 #[test]
 fn a_partition_line_appears_during_the_drag() {
-    let (_, mut picture) = raft();
+    let (_, mut picture) = at_one_second("raft");
     let from = picture.shown().at(N[4]);
     picture.point(Pointer::Down(Target::Node(N[4]), from, false));
     picture.point(Pointer::Move(point(from.x - 20.0, from.y)));
@@ -83,7 +82,7 @@ fn a_partition_line_appears_during_the_drag() {
 
 #[test]
 fn a_press_without_a_move_opens_a_menu() {
-    let (_, mut picture) = raft();
+    let (_, mut picture) = at_one_second("raft");
     let at = picture.shown().at(N[0]);
     picture.point(Pointer::Down(Target::Node(N[0]), at, false));
     picture.point(Pointer::Move(point(at.x + 2.0, at.y)));
@@ -93,13 +92,13 @@ fn a_press_without_a_move_opens_a_menu() {
 
 #[test]
 fn a_stroke_between_servers_partitions_them_and_a_short_one_cuts_a_link() {
-    let (mut session, mut picture) = raft();
+    let (mut session, mut picture) = at_one_second("raft");
     let (width, height) = picture.size();
     let (top, bottom) = (point(width / 2.0 + 60.0, 0.0), point(width / 2.0 + 60.0, height));
     let command = drag(&mut picture, Target::Ground, top, bottom, false);
     act(&mut session, &mut picture, command);
     assert_eq!(session.frame().partition.len(), 2);
-    let (mut session, mut picture) = raft();
+    let (mut session, mut picture) = at_one_second("raft");
     let middle = picture.shown().at(N[0]).towards(picture.shown().at(N[1]), 0.5);
     let (from, to) = (point(middle.x - 8.0, middle.y + 8.0), point(middle.x + 8.0, middle.y - 8.0));
     let command = drag(&mut picture, Target::Ground, from, to, false);
@@ -111,7 +110,7 @@ fn a_stroke_between_servers_partitions_them_and_a_short_one_cuts_a_link() {
 
 #[test]
 fn with_shift_a_stroke_cuts_one_way() {
-    let (mut session, mut picture) = raft();
+    let (mut session, mut picture) = at_one_second("raft");
     let middle = picture.shown().at(N[0]).towards(picture.shown().at(N[1]), 0.5);
     let (from, to) = (point(middle.x - 8.0, middle.y + 8.0), point(middle.x + 8.0, middle.y - 8.0));
     let command = drag(&mut picture, Target::Ground, from, to, true);
@@ -121,7 +120,7 @@ fn with_shift_a_stroke_cuts_one_way() {
 
 #[test]
 fn the_cut_tool_draws_over_nodes_too() {
-    let (_, mut picture) = raft();
+    let (_, mut picture) = at_one_second("raft");
     picture.cut_tool = true;
     let at = picture.shown().at(N[0]);
     picture.point(Pointer::Down(Target::Node(N[0]), at, false));
@@ -142,11 +141,10 @@ fn heal() -> Option<Command> {
 
 #[test]
 fn a_place_is_in_the_text_and_lasts_as_long_as_its_partition() {
-    let (mut session, mut picture) = raft();
+    let (mut session, mut picture) = at_one_second("raft");
     let home = picture.rest.at(N[4]);
     let reopened = |session: &Session, millis: u64| {
-        let parsed =
-            Scenario::parse(&session.document().to_text(), catalogue::loaded()).expect("parses");
+        let parsed = parse(&session.document().to_text());
         assert!(parsed.eq(session.document()));
         let shown = parsed.branch(session.branch()).expect("a branch").clone();
         Picture::new(&Session::open(shown, Time(millis * 1_000)).expect("a run"), USUAL_SIZE)
@@ -172,7 +170,7 @@ fn a_place_is_in_the_text_and_lasts_as_long_as_its_partition() {
 
 #[test]
 fn nodes_glide_to_new_places_and_never_jump() {
-    let (mut session, mut picture) = raft();
+    let (mut session, mut picture) = at_one_second("raft");
     pull(&mut session, &mut picture, N[4], CORNER);
     let before = picture.shown().nodes.clone();
     act(&mut session, &mut picture, heal());
@@ -187,7 +185,7 @@ fn nodes_glide_to_new_places_and_never_jump() {
 
 #[test]
 fn with_reduced_motion_nodes_are_at_once_where_they_belong() {
-    let (mut session, mut picture) = raft();
+    let (mut session, mut picture) = at_one_second("raft");
     picture.instant = true;
     pull(&mut session, &mut picture, N[4], CORNER);
     act(&mut session, &mut picture, heal());
@@ -195,17 +193,9 @@ fn with_reduced_motion_nodes_are_at_once_where_they_belong() {
     assert_eq!(picture.shown().nodes, picture.rest.nodes);
 }
 
-fn rush() -> (Session, Picture) {
-    let text = "faultline 1\npattern retry clients=100\nseed k3f9\nuntil 3s\n";
-    let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
-    let session = Session::open(scenario, Time(1_000_000)).expect("a run");
-    let picture = Picture::new(&session, USUAL_SIZE);
-    (session, picture)
-}
-
 #[test]
 fn a_node_group_is_dragged_with_all_its_members() {
-    let (mut session, mut picture) = rush();
+    let (mut session, mut picture) = at_one_second("retry clients=100");
     let from = picture.shown().node_groups[0].area.centre() + point(20.0, 10.0);
     // The centre keeps its distance from the pointer.
     picture.point(Pointer::Down(Target::NodeGroup(0), from, false));
@@ -221,7 +211,7 @@ fn a_node_group_is_dragged_with_all_its_members() {
 
 #[test]
 fn a_selected_member_of_a_node_group_is_drawn() {
-    let (session, mut picture) = rush();
+    let (session, mut picture) = at_one_second("retry clients=100");
     let hidden = picture.rest.node_groups[0].hidden[50];
     picture.select(&session, Some(hidden));
     assert!(picture.rest.drawn.contains(&hidden) && picture.examples().contains(&hidden));

@@ -5,8 +5,8 @@ use crate::editor::Shown;
 use crate::editor::command::EditorCommand;
 use crate::panels::tab::Tab as PanelTab;
 use crate::storage::settings::DRAFT;
-use pattern::editor::{Change, Part};
-use scenario::link::Link;
+use crate::testing::{link_to, setting};
+use pattern::editor::Change;
 
 const DESIGN: &str = "load users open 6/s\n  do web.show\nservice web\n  on show: work 3ms";
 
@@ -43,8 +43,7 @@ impl Tab {
     }
 
     fn follow(&mut self, text: String, parameters: &str) {
-        let fragment = Link { text, moment: None }.encode().expect("short");
-        self.run(Command::FragmentChanged(fragment + parameters));
+        self.run(Command::FragmentChanged(link_to(&text) + parameters));
     }
 }
 
@@ -100,18 +99,13 @@ fn a_draft_follows_edits_while_the_editor_is_hidden() {
 fn a_typo_loses_neither_the_canvas_edits_nor_what_was_typed() {
     let design = "load users open 6/s\n  do web.show\nservice web\n  on show: work 3ms; read db\nstore db\n\
                   service mail\n  on send: work 1ms";
-    let set = |block: &str, key: &str, value: &str| Change::Set {
-        part: Part::Block(block.into()),
-        key: key.into(),
-        value: value.into(),
-        everywhere: false,
-    };
-    let cached = vec![set("web", "replicas", "3"), Change::Add("cache".into(), Some("web".into()))];
+    let cached =
+        vec![setting("web", "replicas", "3"), Change::Add("cache".into(), Some("web".into()))];
     let renamed = vec![
         Change::Rename("db".into(), "orders".into()),
         Change::Connect("web".into(), "mail".into()),
     ];
-    let removed = vec![Change::Remove("mail".into()), set("db", "replicas", "2")];
+    let removed = vec![Change::Remove("mail".into()), setting("db", "replicas", "2")];
 
     for changes in [cached, renamed, removed] {
         for (right, wrong) in

@@ -4,8 +4,8 @@ use super::{RAFT, Storage, Tab};
 use crate::command::{Command, Edit};
 use crate::importing::draft::Source;
 use crate::importing::update::{for_files, for_paste};
+use crate::testing::link_to;
 use kernel::time::Time;
-use scenario::link::Link;
 
 /// A tab with the saved work “Mine”, in which a node has crashed at the cursor.
 fn at_work(storage: &Storage) -> Tab {
@@ -23,7 +23,7 @@ fn moment(tab: &Tab) -> (Time, u64, Option<String>) {
 }
 
 fn follow_link() -> Command {
-    Command::FragmentChanged(Link { text: RAFT.into(), moment: None }.encode().expect("short"))
+    Command::FragmentChanged(link_to(RAFT))
 }
 
 fn open_file(text: &str) -> Command {

@@ -4,19 +4,17 @@ use super::StepKind;
 use super::requests::RequestMarks;
 use super::track::Track;
 use crate::command::{Command, Edit};
-use crate::model::{Browser, Model};
+use crate::model::Model;
 use crate::sandbox::live_tests::{card, press};
 use crate::startup::update::StartupSources;
+use crate::testing::{open_from, parse};
 use crate::update::update;
 use kernel::time::Time;
-use scenario::Scenario;
 
 fn open(text: &str) -> Model {
-    let sources = StartupSources { fragment: None, stored: Vec::new(), tab: None };
-    let mut model = Model::open(&sources, Browser::still());
-    model.finish_opening();
-    let scenario = Scenario::parse(&format!("faultline 2\npattern {text}\n"), catalogue::loaded());
-    update(&mut model, Command::OpenStory(scenario.expect("a scenario").into()));
+    let mut model = open_from(&StartupSources::default());
+    let scenario = parse(&format!("faultline 2\npattern {text}\n"));
+    update(&mut model, Command::OpenStory(scenario.into()));
     while model.lacks_future() {
         update(&mut model, Command::Frame(0.0));
     }

@@ -95,7 +95,8 @@ impl Pane {
                     _ => None,
                 },
                 places,
-                ..self.review.marks().clone()
+                bottleneck: self.review.bottleneck(),
+                ..Marks::default()
             },
             path.as_ref(),
         );

@@ -30,7 +30,6 @@ pub enum Panel {
     Services,
     /// The steps of the chosen request of a design.
     Blocks,
-    /// The promises of a design.
     /// A design as text.
     Statements,
     /// The operations of clients.

@@ -24,24 +24,19 @@ pub struct Fixes {
 }
 
 impl Fixes {
-    /// A search in a run, which may be the beginning of that of `setup`. It waits for workers.
-    pub fn new(run: &Scenario, setup: Setup, property: usize) -> Fixes {
+    /// A search in a run, which reuses the runs of the design's table. It waits for workers.
+    pub fn new(run: &Scenario, property: usize, table: &Table) -> Fixes {
         let search = Search::new(run, Options { property: Some(property), ..Options::default() });
+        let work = search.ok().map(|mut search| {
+            search.pause_at_first(true);
+            search.with_review(table)
+        });
         let mut crew = Crew::default();
-        crew.status = search.as_ref().err().cloned().map_or(Status::Waiting, Status::Failed);
-
-        let mut work = search.ok();
-        work.iter_mut().for_each(|search| search.pause_at_first(true));
-        Fixes { setup, property, cells: Vec::new(), crew, work }
+        crew.status = Status::Waiting;
+        Fixes { setup: run.setup.clone(), property, cells: Vec::new(), crew, work }
     }
 
-    /// The same with the runs that the design's review has made.
-    pub fn with_review(self, review: Option<&Table>) -> Fixes {
-        let work = self.work.map(|search| review.into_iter().fold(search, Search::with_review));
-        Fixes { work, ..self }
-    }
-
-    /// Whether it has work for workers, and the user has not stopped it.
+    /// Whether it has work for workers, and none of them has failed.
     pub fn is_due(&self) -> bool {
         !self.crew.status.is_halted() && self.work.as_ref().is_some_and(|work| !work.is_done())
     }

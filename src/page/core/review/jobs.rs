@@ -56,12 +56,6 @@ impl Model {
                 self.review.why.crew = Crew::default();
                 self.review.why.crew.start(job, 1, effects);
             }
-            (Job::Fixes, Some(study)) => {
-                let mut searches = study.fixes.iter();
-                if let Some(index) = searches.position(|fixes| fixes.crew.status.is_halted()) {
-                    start_fixes(study, index, effects);
-                }
-            }
             (Job::Faults, Some(study)) => {
                 study.begin_faults().crew.start(job, usize::MAX, effects);
             }
@@ -76,10 +70,8 @@ impl Model {
     }
 
     pub(super) fn stop_job(&mut self, job: Job) {
-        match (job, &mut self.review.study) {
-            (Job::Why, _) => self.review.why.crew.end(job, Status::Stopped, &mut self.effects),
-            (_, Some(study)) => study.end(job, Status::Stopped, &mut self.effects),
-            (_, None) => {}
+        if let Some(study) = &mut self.review.study {
+            study.end(job, Status::Stopped, &mut self.effects);
         }
     }
 
@@ -133,9 +125,7 @@ fn start_fixes(study: &mut Study, index: usize, effects: &mut Vec<Effect>) {
         return;
     }
     study.end(Job::Fixes, Status::Waiting, effects);
-    if let Fixes { crew, work: Some(_), .. } = &mut study.fixes[index] {
-        crew.start(Job::Fixes, usize::MAX, effects);
-    }
+    study.fixes[index].crew.start(Job::Fixes, usize::MAX, effects);
 }
 
 /// The index of the search for the fixes of a cell's run, unless that breaks nothing.
@@ -143,7 +133,7 @@ fn fixes_for_cell(study: &mut Study, cell: Cell, property: usize) -> Option<usiz
     let table = study.faults.as_ref()?.work.table().filter(|_| cell.broken > 0)?;
     let (run, _) = table.example(&cell)?;
     let index = study.fixes_of(&run, property).unwrap_or_else(|| {
-        study.fixes.push(Fixes::new(&run, run.setup.clone(), property).with_review(Some(table)));
+        study.fixes.push(Fixes::new(&run, property, table));
         study.fixes.len() - 1
     });
 
@@ -152,11 +142,8 @@ fn fixes_for_cell(study: &mut Study, cell: Cell, property: usize) -> Option<usiz
     Some(index)
 }
 
-/// The index of the search for the first finding that lacks a fix. A user who has stopped one search wants no other.
+/// The index of the search for the first finding that lacks a fix.
 fn next_unfixed(study: &mut Study) -> Option<usize> {
-    if study.fixes.iter().any(|fixes| fixes.crew.status == Status::Stopped) {
-        return None;
-    }
     let mut cells = review::report::to_repair(&study.findings()?).into_iter();
     cells.find_map(|cell| {
         fixes_for_cell(study, cell, cell.property?).filter(|index| study.fixes[*index].is_due())

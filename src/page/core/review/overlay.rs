@@ -2,13 +2,13 @@
 
 use review::why::Chain;
 use std::rc::Rc;
-use view::architecture::marks::Marks;
 
 #[derive(Default)]
 pub struct ReviewOverlay {
     /// Why the run of a design breaks a promise, once a worker has found out. It is dropped when the run changes.
     pub(super) chain: Option<Rc<Chain>>,
-    pub(super) marks: Marks,
+    /// The index of the block that limits the capacity.
+    pub(super) bottleneck: Option<usize>,
 }
 
 impl ReviewOverlay {
@@ -16,7 +16,7 @@ impl ReviewOverlay {
         self.chain.as_ref()
     }
 
-    pub(crate) fn marks(&self) -> &Marks {
-        &self.marks
+    pub(crate) fn bottleneck(&self) -> Option<usize> {
+        self.bottleneck
     }
 }

@@ -10,7 +10,6 @@ use crate::review::study::Study;
 use crate::shared::ByAddress;
 use crate::views::View;
 use crate::workers::pool::Job;
-use view::architecture::marks::Marks;
 
 /// The handlers of the review.
 pub static REVIEWER: Reviewer = Reviewer {
@@ -156,8 +155,7 @@ impl Model {
 
             // In the run of a finding, the bottleneck would look like its cause.
             let study = study.filter(|_| pane.session.finding().is_none());
-            let bottleneck = study.and_then(|study| study.capacity.as_ref()?.bottleneck());
-            pane.review.marks = Marks { bottleneck, ..Marks::default() };
+            pane.review.bottleneck = study.and_then(|study| study.capacity.as_ref()?.bottleneck());
         }
     }
 }

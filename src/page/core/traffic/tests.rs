@@ -91,12 +91,12 @@ fn the_mark_stays_with_the_traffic_and_goes_with_the_design() {
             matches!(ceiling, Ceiling::Measured(limit) if limit.label.starts_with("holds up to"))
         );
     }
-    assert_eq!(page.model.panes.active().review.marks().bottleneck, Some(1));
+    assert_eq!(page.model.panes.active().review.bottleneck(), Some(1));
 
     page.set("api", "assumed", "times");
     assert_eq!((bar(&page).ceiling, bar(&page).mark), (Ceiling::Unknown, None));
     measure(&mut page);
     let Ceiling::Measured(limit) = bar(&page).ceiling else { panic!("no capacity") };
     assert!(!limit.is_certain && limit.label.ends_with("as guessed"));
-    assert_eq!(page.model.panes.active().review.marks().bottleneck, None);
+    assert_eq!(page.model.panes.active().review.bottleneck(), None);
 }

@@ -26,8 +26,8 @@ pub fn job(
     let (label, command) = match status {
         Status::Done | Status::Waiting => return html! {},
         Status::Running => ("Stop", ReviewCommand::Stop(job)),
-        Status::Stopped if job != Job::Why => ("Continue", ReviewCommand::Start(job)),
-        Status::Stopped | Status::Failed(_) => ("Try again", ReviewCommand::Start(job)),
+        Status::Stopped => ("Continue", ReviewCommand::Start(job)),
+        Status::Failed(_) => ("Try again", ReviewCommand::Start(job)),
     };
     let progress = progress.or((*status != Status::Running).then_some((0, 1)));
     let (value, max) = progress.map(|(part, whole)| (part.to_string(), whole.to_string())).unzip();

@@ -4,41 +4,13 @@
 use crate::view::bar::welcome;
 use crate::view::props::Page;
 use crate::view::stage;
-use crate::view::stage::props::StageProps;
+use crate::view::stage::StageSlots;
 use compare::Side;
 use kernel::ids::NodeId;
-use page_core::shared::{ByAddress, Declared};
 use page_core::startup::first_visit;
 use page_core::startup::opening;
 use page_core::timeline::chart::expected_height;
-use std::rc::Rc;
-use view::stage::verdict::Verdict;
 use yew::prelude::*;
-
-/// The elements around a stage.
-#[derive(Default)]
-pub struct StageSlots {
-    pub notices: Html,
-    /// The properties that do not hold.
-    pub verdicts: Vec<Verdict>,
-    /// The palette of a design.
-    pub palette: Html,
-    /// What is above and below the picture.
-    pub strip: Html,
-    pub caption: Html,
-    pub foot: Html,
-    pub notes: Html,
-    pub list: Html,
-    pub arrows: Html,
-    /// The diagram of a design.
-    pub diagram: Html,
-    /// What the card of the state machine contains. The card is there from the start, so that nothing moves.
-    pub machine: Html,
-    /// The table of changes, which covers the cards.
-    pub changes: Html,
-    /// The menu or form over the stage.
-    pub over: Html,
-}
 
 impl Page<'_> {
     /// The page before the interactive chunk is loaded.
@@ -127,56 +99,5 @@ impl Page<'_> {
                 self.model.panes.on(side).map_or(&[], |it| it.narration.caption().node.as_slice())
             }
         }
-    }
-
-    /// The stage of a pane.
-    pub fn stage_view(&self, side: Side, around: StageSlots) -> Html {
-        let Some(pane) = self.model.panes.on(side) else { return html! {} };
-        let (run, point) = self.send.on(side, self.model.comparison.pair().is_some());
-        let hovered =
-            if side == self.model.panes.side() { &self.model.panels.marked[..] } else { &[] };
-        stage::stage(&StageProps {
-            info: Declared(pane.session.info()),
-            stage: pane.stage(),
-            second: side == Side::B,
-            frame: &ByAddress(Rc::clone(pane.session.frame())),
-            gestures: &pane.gestures,
-            layout: &ByAddress(Rc::clone(pane.picture.shown())),
-            owners: pane.owners(),
-            selection: pane.selection(),
-            marked: self.marked(side),
-            arrows: around.arrows,
-            bystanders: pane.arrows.bystanders(),
-            dragged: pane.picture.dragged(),
-            stroke: pane.picture.stroke(),
-            cutting: pane.picture.is_cutting(),
-            verdicts: &around.verdicts,
-            notes: around.notes,
-            list: around.list,
-            watched: self.model.is_watched(),
-            palette: around.palette,
-            strip: around.strip,
-            caption: around.caption,
-            foot: around.foot,
-            canvas: &self.refs.stages[side.index()],
-            point,
-            run,
-            diagram: around.diagram,
-            figure: pane
-                .figure()
-                .map(|it| stage::figure::figure(it, (pane.selection().node(), hovered), run)),
-            machine: pane.scene.split().machine.map(|_| {
-                let class =
-                    classes!("machine", pane.scene.split().is_machine_below.then_some("below"));
-                let subject = if pane.stage().is_design() { "Request" } else { "State machine" };
-                let label =
-                    format!("{subject} on the {}", if side == Side::B { "right" } else { "stage" });
-                html! { <section {class} aria-label={label}>{ around.machine }</section> }
-            }),
-            has_tabs: pane.scene.split().has_tabs,
-            changes: around.changes,
-            notices: around.notices,
-            menu: around.over,
-        })
     }
 }

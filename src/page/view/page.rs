@@ -3,13 +3,12 @@
 use crate::view::bar::Bar;
 use crate::view::bar::design::DesignBar;
 use crate::view::files::files;
-use crate::view::first_visit::StageSlots;
 use crate::view::memo::{closable, memo};
 use crate::view::panels::Side as SidePanel;
 use crate::view::props::{Page, View};
 use crate::view::stage::menu;
 use crate::view::stage::menu::Menu;
-use crate::view::stage::{architecture, arrows, machine, naming, note, surroundings};
+use crate::view::stage::{StageSlots, architecture, arrows, machine, naming, note, surroundings};
 use crate::view::timeline::tools;
 use crate::view::timeline::transport::{self, Timing, Transport};
 use crate::view::until::{self, UntilProps};

@@ -5,10 +5,10 @@
 
 use crate::view::drawing::element;
 use crate::view::memo::{MemoView, keyed, memo};
-use crate::view::stage::props::StageProps;
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use page_core::command::Selection;
+use page_core::pane::Pane;
 use page_core::pane::looks::ground_looks_same;
 use page_core::shared::{ByAddress, px};
 use run::frame::Frame;
@@ -19,25 +19,27 @@ use view::drawing::{Colour, Path};
 use view::geometry::Point;
 use view::layout::{DragTarget, Layout};
 use view::stage::links::LinkState;
+use view::stage::verdict::Verdict;
 use yew::prelude::*;
 
 /// All that lies below the messages.
-pub fn cluster(stage: &StageProps) -> Html {
-    let StageProps { info, frame, layout, owners, verdicts, selection, .. } = *stage;
-    let scene = Scene { info: info.0, layout, frame, owners, verdicts };
+pub fn cluster(pane: &Pane, marked: &[NodeId], verdicts: &[Verdict], offers_healing: bool) -> Html {
+    let frame = pane.session.frame();
+    let layout = pane.picture.shown();
+    let scene = Scene { info: pane.session.info(), layout, frame, owners: pane.owners(), verdicts };
     let grips = scene.nodes().into_iter().filter_map(|item| match item.subject {
-        Subject::Node(id) => Some(keyed(u32::from(id.0), Grip::node(item, id, stage))),
+        Subject::Node(id) => Some(keyed(u32::from(id.0), Grip::node(item, id, pane, marked))),
         // Their keys follow those of all nodes.
         Subject::NodeGroup(index) => {
-            Some(keyed(1 << 16 | index as u32, Grip::group(item, index, stage)))
+            Some(keyed(1 << 16 | index as u32, Grip::group(item, index, pane)))
         }
         _ => None,
     });
 
-    let (frame, layout) = (frame.clone(), layout.clone());
+    let (frame, layout) = (ByAddress(frame.clone()), ByAddress(layout.clone()));
     html! {
         <g key="cluster" class="cluster drawing">
-            { memo(Ground { frame, layout, selection, offers_healing: !stage.watched }) }
+            { memo(Ground { frame, layout, selection: pane.selection(), offers_healing }) }
             <path class="busy-links stroke-line" stroke-width="1.4" />
             <g>{ for grips }</g>
         </g>
@@ -160,37 +162,38 @@ struct NodeFacts {
 }
 
 impl Grip {
-    fn node(item: Item, id: NodeId, stage: &StageProps) -> Grip {
-        let (info, layout, node) = (stage.info.0, stage.layout, &stage.frame.nodes[id.index()]);
+    fn node(item: Item, id: NodeId, pane: &Pane, marked: &[NodeId]) -> Grip {
+        let (info, layout) = (pane.session.info(), pane.picture.shown());
+        let node = &pane.session.frame().nodes[id.index()];
         let card = layout.measures.footprint(Point::default(), layout.build(id));
         let facts = NodeFacts {
             id,
             name: Arc::clone(&node.name),
             status: node.status,
             state: view::cluster::state::name(&info.roles[usize::from(node.role)], node),
-            ring: (ring(layout, id), stage.owners.look(info, node).body),
+            ring: (ring(layout, id), pane.owners().look(info, node).body),
             face: face(layout, id).data,
         };
         Grip {
             item,
             outline: Path::rounded(card.grown(7.0), 16.0).data,
-            is_selected: stage.selection == Selection::Node(id),
-            is_marked: stage.marked.contains(&id),
-            is_dragged: stage.dragged == Some(DragTarget::Node(id)),
-            is_bystander: stage.bystanders.contains(&id),
+            is_selected: pane.selection() == Selection::Node(id),
+            is_marked: marked.contains(&id),
+            is_dragged: pane.picture.dragged() == Some(DragTarget::Node(id)),
+            is_bystander: pane.arrows.bystanders().contains(&id),
             members: None,
             node: Some(facts),
         }
     }
 
-    fn group(item: Item, index: usize, stage: &StageProps) -> Grip {
-        let group = &stage.layout.node_groups[index];
+    fn group(item: Item, index: usize, pane: &Pane) -> Grip {
+        let group = &pane.picture.shown().node_groups[index];
         Grip {
             item,
             outline: Path::rounded(group.area.grown(5.0), 12.0).data,
-            is_selected: stage.selection == Selection::NodeGroup(index),
+            is_selected: pane.selection() == Selection::NodeGroup(index),
             is_marked: false,
-            is_dragged: stage.dragged == Some(DragTarget::NodeGroup(index)),
+            is_dragged: pane.picture.dragged() == Some(DragTarget::NodeGroup(index)),
             is_bystander: false,
             members: Some(group.members.len()),
             node: None,

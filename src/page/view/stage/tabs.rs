@@ -4,19 +4,19 @@
 
 use crate::view::controls::side_id;
 use crate::view::memo::{MemoView, keyed};
-use crate::view::stage::props::StageProps;
+use page_core::pane::Pane;
 use page_core::stage::Stage;
 use yew::prelude::*;
 
-pub fn tabs(props: &StageProps) -> Html {
+pub fn tabs(pane: &Pane, is_second: bool) -> Html {
     let tabs = Tabs {
-        has_figure: props.figure.is_some(),
-        has_machine: props.machine.is_some(),
-        stage: props.stage,
-        is_second: props.second,
+        has_figure: pane.figure().is_some(),
+        has_machine: pane.scene.split().machine.is_some(),
+        stage: pane.stage(),
+        is_second,
     };
     // Rendering chooses the cluster again, so it happens only for another pattern or other tabs.
-    keyed(props.info.0.id, tabs)
+    keyed(pane.session.info().id, tabs)
 }
 
 #[derive(PartialEq)]

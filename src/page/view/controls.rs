@@ -3,6 +3,7 @@
 use crate::dom::focus::{focused, give_focus};
 use js_sys::{Function, Reflect};
 use kernel::action::Order;
+use page_core::command::Command;
 use view::geometry::{Point, clamp};
 use view::text::decimal::decimal;
 use wasm_bindgen::{JsCast, JsValue};
@@ -37,6 +38,41 @@ pub fn side_id(name: &'static str, second: bool) -> AttrValue {
     if second { format!("{name}-2").into() } else { name.into() }
 }
 
+/// A listener that sends what `read` makes of an event, if anything.
+pub fn maybe<E, T: 'static>(
+    to: &Callback<T>,
+    read: impl Fn(E) -> Option<T> + 'static,
+) -> Callback<E> {
+    let to = to.clone();
+    Callback::from(move |event| read(event).into_iter().for_each(|command| to.emit(command)))
+}
+
+/// A listener that takes the keys for which `read` has a command. Other keys belong to the page.
+pub fn on_key(
+    run: &Callback<Command>,
+    read: impl Fn(&KeyboardEvent) -> Option<Command> + 'static,
+) -> Callback<KeyboardEvent> {
+    maybe(run, move |event: KeyboardEvent| read(&event).inspect(|_| event.prevent_default()))
+}
+
+/// A listener that sends what `read` makes of a form, which the browser does not submit.
+pub fn on_submit(
+    run: &Callback<Command>,
+    read: impl Fn(&SubmitEvent) -> Option<Command> + 'static,
+) -> Callback<SubmitEvent> {
+    maybe(run, move |event: SubmitEvent| {
+        event.prevent_default();
+        read(&event)
+    })
+}
+
+/// Lets the pressed element keep the pointer when that leaves it.
+pub fn capture_pointer(event: PointerEvent) {
+    if let Some(target) = event.target_dyn_into::<Element>() {
+        let _ = target.set_pointer_capture(event.pointer_id());
+    }
+}
+
 /// The value of the field that sent an event.
 pub fn value_of(event: &Event) -> String {
     event.target().and_then(|it| value(&it)).unwrap_or_default()
@@ -61,7 +97,7 @@ pub fn ticked(event: &SubmitEvent, selector: &str) -> bool {
 }
 
 fn find(event: &SubmitEvent, selector: &str) -> Option<Element> {
-    event.target()?.dyn_into::<Element>().ok()?.query_selector(selector).ok()?
+    event.target_dyn_into::<Element>()?.query_selector(selector).ok()?
 }
 
 /// The value of a field or a list.

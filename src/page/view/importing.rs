@@ -1,6 +1,6 @@
 //! The dialog of the import: its files, what each part and arrow is taken for, and the remarks.
 
-use crate::view::controls::{checked_of, icon, icon_button, value_of};
+use crate::view::controls::{checked_of, icon, icon_button, maybe, value_of};
 use crate::view::picture::fitted;
 use crate::view::stage::request::sized;
 use import::{ArrowKind, Connection, Kind, Part};
@@ -93,12 +93,6 @@ fn requests(draft: &Draft, sequences: &[ByAddress<Sequence>]) -> Html {
             <div class="sequence" tabindex="0" role="region" aria-label="Resulting requests">{ for sequences.iter().map(diagram) }</div>
         </div>
     }
-}
-
-/// A handler that sends what `read` makes of an event, if anything.
-fn maybe<E, T: 'static>(to: &Callback<T>, read: impl Fn(E) -> Option<T> + 'static) -> Callback<E> {
-    let to = to.clone();
-    Callback::from(move |event| read(event).into_iter().for_each(|it| to.emit(it)))
 }
 
 /// Enter opens the design, unless it presses something else.

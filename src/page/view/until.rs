@@ -1,6 +1,6 @@
 //! The form “Run until”.
 
-use crate::view::controls::{field_of, icon, typed, value_of};
+use crate::view::controls::{field_of, icon, on_submit, typed, value_of};
 use compare::Side;
 use kernel::time::Duration;
 use page_core::command::{Command, Selection};
@@ -51,12 +51,11 @@ fn field(text: String, onchange: Callback<Event>) -> Html {
 }
 
 fn form(shown: &UntilProps) -> Html {
-    let (until, run) = (shown.until, shown.run.clone());
+    let until = shown.until;
     let looking = until.is_searching();
-    let onsubmit = Callback::from(move |event: SubmitEvent| {
-        event.prevent_default();
-        let text = field_of(&event, "input").unwrap_or_default();
-        run.emit(if looking { Command::CancelUntil } else { Command::RunUntil(text) });
+    let onsubmit = on_submit(shown.run, move |event| {
+        let text = field_of(event, "input").unwrap_or_default();
+        Some(if looking { Command::CancelUntil } else { Command::RunUntil(text) })
     });
     let onchange = shown.run.reform(|event: Event| Command::ChooseUntil(value_of(&event)));
     let text = match (until.text(), &shown.scenario.goal) {

@@ -2,7 +2,7 @@
 
 use crate::dom::browser;
 use crate::view::canvas::fields::{Fields, with_unit};
-use crate::view::controls::{set_text, value_of};
+use crate::view::controls::{maybe, on_submit, set_text, value_of};
 use page_core::command::Command;
 use page_core::design::command::CanvasCommand;
 use page_core::design::flow::{Choice, Control, FieldTarget, FlowEdit, StepField};
@@ -140,12 +140,11 @@ impl Chip {
     /// The field and the choices of an open chip. Enter confirms, and Escape discards what was typed.
     pub fn editor(&self, refusal: Option<&String>, run: &Callback<Command>) -> Html {
         let leads_on = self.entry.as_ref().is_some_and(|entry| entry.leads_on);
-        let onsubmit = run.filter_reform(move |event: SubmitEvent| {
-            event.prevent_default();
+        let onsubmit = on_submit(run, move |_| {
             (!leads_on).then_some(Command::Canvas(CanvasCommand::FinishChip))
         });
         let stated = self.entry.as_ref().map(|entry| entry.value.clone());
-        let onkeydown = run.filter_reform(move |event: KeyboardEvent| {
+        let onkeydown = maybe(run, move |event: KeyboardEvent| {
             (event.key() == "Escape").then(|| {
                 event.stop_propagation();
                 if let (Some(field), Some(stated)) =
@@ -162,8 +161,7 @@ impl Chip {
         });
 
         html! {
-            <form class="chip-editor" data-chip={self.name} key={self.name} onsubmit={move |event| _ = onsubmit.emit(event)}
-                onkeydown={move |event| _ = onkeydown.emit(event)}>
+            <form class="chip-editor" data-chip={self.name} key={self.name} {onsubmit} {onkeydown}>
                 if let Some(Entry { value, example, set, .. }) = &self.entry {
                     <label for={CHIP_INPUT}>{ self.name }</label>
                     <input id={CHIP_INPUT} class="field" placeholder={format!("e.g. {example}")} spellcheck="false" autocomplete="off"

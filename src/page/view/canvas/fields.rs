@@ -4,7 +4,6 @@ use crate::view::controls::{checked_of, icon, open_list, option, set_text, typed
 use page_core::command::Command;
 use pattern::editor::{Change, Form, Part, Setting};
 use view::icons;
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -149,7 +148,7 @@ pub fn toggle(label: &str, is_on: bool, value: &'static str, set: &Callback<Stri
 pub fn more(text: &'static str, offered: Vec<String>, add: Callback<String>) -> Html {
     let onchange = add.reform(|event: Event| {
         let chosen = value_of(&event);
-        let list = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+        let list = event.target_dyn_into::<Element>();
         list.iter().for_each(|it| set_text(it, ""));
         chosen
     });

@@ -1,6 +1,6 @@
 //! The form for notes.
 
-use crate::view::controls::Floating;
+use crate::view::controls::{Floating, maybe, on_key, on_submit};
 use crate::view::panels::inspector::LISTED;
 use js_sys::Reflect;
 use kernel::ids::Names;
@@ -19,23 +19,15 @@ const FIELD: &str = "note-text";
 pub fn form(form: &Form, number: u32, at: Point, names: &Names, run: &Callback<Command>) -> Html {
     let label = if form.index.is_some() { "Edit note" } else { "New note" };
     let act = |act: NoteCommand| run.reform(move |_: MouseEvent| Command::Notes(act.clone()));
-    let onsubmit = run.reform(|event: SubmitEvent| {
-        event.prevent_default();
-        Command::Notes(NoteCommand::Save)
+    let onsubmit = on_submit(run, |_| Some(Command::Notes(NoteCommand::Save)));
+    let oninput = maybe(run, |event: InputEvent| {
+        let form = event.target_unchecked_into::<Element>().closest("form").ok()??;
+        Some(Command::Notes(NoteCommand::Type(fields(&form))))
     });
-    let typed = run.clone();
-    let oninput = move |event: InputEvent| {
-        if let Ok(Some(form)) = event.target_unchecked_into::<Element>().closest("form") {
-            typed.emit(Command::Notes(NoteCommand::Type(fields(&form))));
-        }
-    };
-    let keyed = run.clone();
-    let onkeydown = move |event: KeyboardEvent| {
-        if event.key() == "Enter" && !event.shift_key() && !event.is_composing() {
-            event.prevent_default();
-            keyed.emit(Command::Notes(NoteCommand::Save));
-        }
-    };
+    let onkeydown = on_key(run, |event| {
+        let saves = event.key() == "Enter" && !event.shift_key() && !event.is_composing();
+        saves.then_some(Command::Notes(NoteCommand::Save))
+    });
     let Fields { at: time, about, text, author } = &form.fields;
     html! {
         <Floating {at} {label} key={number} onclose={run.reform(|()| Command::Notes(NoteCommand::Close))}>

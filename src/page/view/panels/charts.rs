@@ -1,6 +1,7 @@
 //! The pattern's charts. The part after the cursor is drawn faintly. If many runs are known, a band shows where
 //! most of them are.
 
+use crate::view::controls::maybe;
 use crate::view::panels::many_runs;
 use crate::view::picture::{group, use_width};
 use kernel::time::Time;
@@ -10,7 +11,6 @@ use page_core::snapshot::Snapshot;
 use pattern::declare::{Form, Info};
 use view::charts::plot::{RunCharts, describe};
 use view::geometry::point;
-use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
@@ -62,14 +62,7 @@ fn Plotted(props: &PlottedProps) -> Html {
         let asked = asked.clone();
         Callback::from(move |event: PointerEvent| asked.set(ask(&event)))
     };
-    let onpointerdown = {
-        let run = run.clone();
-        Callback::from(move |event: PointerEvent| {
-            if let Some(moment) = ask(&event) {
-                run.emit(Command::Seek(moment));
-            }
-        })
-    };
+    let onpointerdown = maybe(run, move |event: PointerEvent| ask(&event).map(Command::Seek));
     let forget = {
         let asked = asked.clone();
         Callback::from(move |()| asked.set(None))
@@ -110,7 +103,7 @@ fn Plotted(props: &PlottedProps) -> Html {
 
 /// The position of the pointer as a share of the chart's width.
 fn over(event: &PointerEvent) -> Option<f64> {
-    let target = event.target()?.dyn_into::<Element>().ok()?;
+    let target = event.target_dyn_into::<Element>()?;
     let bounds = target.closest(".chart").ok()??.get_bounding_client_rect();
     Some((f64::from(event.client_x()) - bounds.left()) / bounds.width().max(1.0))
 }

@@ -1,11 +1,11 @@
 //! The edge of the side panel, which changes its width.
 
 use crate::dom::browser;
+use crate::view::controls::{capture_pointer, maybe, on_key};
 use page_core::command::Command;
 use page_core::panels::SIDE;
 use page_core::panels::command::PanelCommand;
 use page_core::panels::layout::{PanelLayout, WIDTHS};
-use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
@@ -18,21 +18,14 @@ const USUAL: u16 = 344;
 /// The edge between the stage and the side panel. It follows the ARIA pattern “window splitter”.
 pub fn edge(layout: &PanelLayout, run: &Callback<Command>) -> Html {
     let act = |act: PanelCommand| run.reform(move |_: MouseEvent| Command::Panels(act.clone()));
-    let onpointerdown = Callback::from(|event: PointerEvent| {
-        if let Some(edge) = event.target().and_then(|it| it.dyn_into::<Element>().ok()) {
-            let _ = edge.set_pointer_capture(event.pointer_id());
+    let onpointermove = maybe(run, |event: PointerEvent| {
+        if event.buttons() != 1 {
+            return None;
         }
+        let (_, right) = bounds()?;
+        Some(Command::Panels(PanelCommand::Width(right - f64::from(event.client_x()))))
     });
-    let dragged = run.clone();
-    let onpointermove = Callback::from(move |event: PointerEvent| {
-        if event.buttons() == 1
-            && let Some(right) = bounds().map(|(_, right)| right)
-        {
-            dragged.emit(Command::Panels(PanelCommand::Width(right - f64::from(event.client_x()))));
-        }
-    });
-    let pressed = run.clone();
-    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+    let onkeydown = on_key(run, |event| {
         let width = bounds().map_or(f64::from(USUAL), |(left, right)| right - left);
         let act = match event.key().as_str() {
             "ArrowLeft" => PanelCommand::Width(width + STEP),
@@ -40,18 +33,16 @@ pub fn edge(layout: &PanelLayout, run: &Callback<Command>) -> Html {
             "Home" => PanelCommand::Width(f64::from(WIDTHS.0)),
             "End" => PanelCommand::Width(f64::from(WIDTHS.1)),
             "Enter" => PanelCommand::Toggle,
-            // Other keys belong to the page.
-            _ => return,
+            _ => return None,
         };
-        event.prevent_default();
-        pressed.emit(Command::Panels(act));
+        Some(Command::Panels(act))
     });
     html! {
         <div class="side-edge" key="edge" role="separator" tabindex="0" aria-orientation="vertical"
             aria-label="Width of the panels" title="Drag to resize the panels; double-click to reset"
             aria-controls={SIDE} aria-valuemin={WIDTHS.0.to_string()} aria-valuemax={WIDTHS.1.to_string()}
             aria-valuenow={layout.width.unwrap_or(USUAL).to_string()}
-            {onpointerdown} {onpointermove} {onkeydown} ondblclick={act(PanelCommand::UsualWidth)} />
+            onpointerdown={capture_pointer} {onpointermove} {onkeydown} ondblclick={act(PanelCommand::UsualWidth)} />
     }
 }
 

@@ -3,7 +3,7 @@
 //!
 //! Renders the visible rows; [`table`] decides which those are.
 
-use crate::view::controls::{checked_of, icon_button, option, value_of};
+use crate::view::controls::{checked_of, icon_button, maybe, on_key, option, value_of};
 use crate::view::memo::memo_of;
 use kernel::ids::RecordId;
 use kernel::prose;
@@ -19,7 +19,6 @@ use run::frame::PropertyStatus;
 use std::sync::Arc;
 use view::events::{EventCategory, Filter, heartbeats};
 use view::{icons, text};
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -62,12 +61,8 @@ fn panel(info: &'static Info, snapshot: &ByAddress<Snapshot>, run: &Callback<Com
 fn search(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let listing = &snapshot.listing;
     let oninput = run.reform(|event: InputEvent| act(EventsCommand::Seek(value_of(&event))));
-    let pressed = run.clone();
-    let onkeydown = Callback::from(move |event: KeyboardEvent| {
-        if event.key() == "Enter" {
-            event.prevent_default();
-            pressed.emit(act(EventsCommand::Next(!event.shift_key())));
-        }
+    let onkeydown = on_key(run, |event| {
+        (event.key() == "Enter").then(|| act(EventsCommand::Next(!event.shift_key())))
     });
     let step = |forward: bool| run.reform(move |_: MouseEvent| act(EventsCommand::Next(forward)));
     let only = run.reform(|event: Event| act(EventsCommand::Only(checked_of(&event))));
@@ -172,12 +167,9 @@ fn filters(info: &'static Info, snapshot: &Snapshot, run: &Callback<Command>) ->
 
 fn scroller(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let listing = &snapshot.listing;
-    let scrolled = run.clone();
-    let onscroll = Callback::from(move |event: Event| {
-        if let Some(it) = event.target().and_then(|it| it.dyn_into::<Element>().ok()) {
-            let (top, height) = (f64::from(it.scroll_top()), f64::from(it.client_height()));
-            scrolled.emit(act(EventsCommand::Scrolled(top, height)));
-        }
+    let onscroll = maybe(run, |event: Event| {
+        let list = event.target_dyn_into::<Element>()?;
+        Some(act(EventsCommand::Scrolled(list.scroll_top().into(), list.client_height().into())))
     });
     let above = listing.first as f64 * page_core::events::ROW;
     let below =
@@ -191,12 +183,7 @@ fn scroller(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
         }
     };
     // One listener for all rows, because most of them change several times per second.
-    let clicked = run.clone();
-    let onclick = Callback::from(move |event: MouseEvent| {
-        if let Some(record) = record_under(&event) {
-            clicked.emit(act(EventsCommand::Show(record)));
-        }
-    });
+    let onclick = maybe(run, |event| Some(act(EventsCommand::Show(record_under(&event)?))));
     let onmouseover =
         run.reform(|event: MouseEvent| act(EventsCommand::Point(record_under(&event))));
     let onmouseleave = run.reform(|_| act(EventsCommand::Point(None)));
@@ -265,8 +252,8 @@ fn row(row: &Row, at: usize, listing: &Listing) -> Html {
 /// Keyboard navigation: arrow keys, Page Up and Down, Home and End move between rows; Enter goes to
 /// a row's time.
 fn keys(listing: &Listing, run: &Callback<Command>) -> Callback<KeyboardEvent> {
-    let (run, active) = (run.clone(), listing.active);
-    Callback::from(move |event: KeyboardEvent| {
+    let active = listing.active;
+    on_key(run, move |event| {
         let by = match event.key().as_str() {
             "ArrowDown" => 1,
             "ArrowUp" => -1,
@@ -276,16 +263,11 @@ fn keys(listing: &Listing, run: &Callback<Command>) -> Callback<KeyboardEvent> {
             "End" => i64::MAX / 2,
             "Enter" | " " => {
                 event.prevent_default();
-                if let Some(record) = active {
-                    run.emit(act(EventsCommand::Show(RecordId(record))));
-                }
-                return;
+                return active.map(|record| act(EventsCommand::Show(RecordId(record))));
             }
-            // Other keys belong to the page.
-            _ => return,
+            _ => return None,
         };
-        event.prevent_default();
-        run.emit(act(EventsCommand::Move(by)));
+        Some(act(EventsCommand::Move(by)))
     })
 }
 

@@ -1,7 +1,7 @@
 //! The list of actions. It can add every fault without dragging, and remove actions.
 
 use crate::dom::browser;
-use crate::view::controls::{field_of, icon, ticked, value_of};
+use crate::view::controls::{field_of, icon, on_submit, ticked, value_of};
 use crate::view::panels::inspector::LISTED;
 use page_core::command::{Command, Edit};
 use page_core::design::write_actions;
@@ -87,19 +87,17 @@ fn several(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     });
     let boxes: Html = boxes.collect();
     let names_hint = names.iter().take(3).map(|name| &**name).collect::<Vec<&str>>().join(" ");
-    let run = run.clone();
-    let onsubmit = Callback::from(move |event: SubmitEvent| {
-        event.prevent_default();
-        let verb = field_of(&event, "select").unwrap_or_default();
+    let onsubmit = on_submit(run, move |event| {
+        let verb = field_of(event, "select").unwrap_or_default();
         let nodes = if listed {
-            let chosen = names.iter().filter(|name| ticked(&event, &format!("#several-{name}")));
+            let chosen = names.iter().filter(|name| ticked(event, &format!("#several-{name}")));
             chosen.map(|name| &**name).collect::<Vec<&str>>().join(" ")
         } else {
-            field_of(&event, "#several").unwrap_or_default()
+            field_of(event, "#several").unwrap_or_default()
         };
         let rest = VERBS.iter().find(|it| it.0 == verb).map_or("", |it| it.1);
         let text = format!("{verb} {nodes} {rest}");
-        run.emit(Command::ActFromText(text.trim().into()));
+        Some(Command::ActFromText(text.trim().into()))
     });
     html! {
         <details class="several">

@@ -25,7 +25,7 @@ pub mod waterfall;
 use crate::dom::browser;
 use crate::view::canvas::steps::steps;
 use crate::view::comparison::table;
-use crate::view::controls::{open_list, value_of};
+use crate::view::controls::{maybe, open_list, value_of};
 use crate::view::memo::{MemoView, keyed, memo};
 use crate::view::notes::list::list as notes;
 use crate::view::panels::about::About;
@@ -326,11 +326,9 @@ impl MemoView for Foot {
 
 /// Drags the pressed panel.
 fn dragging(run: &Callback<Command>) -> Callback<PointerEvent> {
-    let run = run.clone();
-    Callback::from(move |event: PointerEvent| {
-        if event.buttons() == 1 {
-            run.emit(Command::Panels(PanelCommand::Drag(event.client_y(), drawn())));
-        }
+    maybe(run, |event: PointerEvent| {
+        (event.buttons() == 1)
+            .then(|| Command::Panels(PanelCommand::Drag(event.client_y(), drawn())))
     })
 }
 

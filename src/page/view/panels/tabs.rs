@@ -1,13 +1,12 @@
 //! The four tabs of the side panel, and the row of views below them.
 
-use crate::view::controls::icon;
+use crate::view::controls::{icon, on_key};
 use crate::view::search;
 use page_core::command::Command;
 use page_core::panels::command::PanelCommand;
 use page_core::panels::tab::{MainTab, Tab};
 use page_core::panels::{SIDE, TOGGLE};
 use view::icons;
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -65,12 +64,10 @@ pub fn arrow_keys(
     at: usize,
     run: &Callback<Command>,
 ) -> Callback<KeyboardEvent> {
-    let run = run.clone();
-    Callback::from(move |event: KeyboardEvent| {
+    on_key(run, move |event| {
         // If a button was clicked, arrow keys still step through the run.
-        let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-        if !target.is_some_and(|it| it.matches(":focus-visible").unwrap_or(true)) {
-            return;
+        if event.target_dyn_into::<Element>()?.matches(":focus-visible") == Ok(false) {
+            return None;
         }
         let count = commands.len().max(1);
         let next = match event.key().as_str() {
@@ -79,11 +76,8 @@ pub fn arrow_keys(
             "Home" => 0,
             "End" => count - 1,
             // The browser handles Enter and Space.
-            _ => return,
+            _ => return None,
         };
-        event.prevent_default();
-        if let Some(command) = commands.get(next) {
-            run.emit(command.clone());
-        }
+        commands.get(next).cloned()
     })
 }

@@ -1,7 +1,7 @@
 //! The dialog for sharing: its frame and its tabs.
 
 use crate::dom::focus;
-use crate::view::controls::icon;
+use crate::view::controls::{icon, maybe};
 use crate::view::share::{link, pages, review};
 use page_core::command::Command;
 use page_core::share::command::{CopyTarget, ShareCommand, ShareTab};
@@ -27,12 +27,7 @@ pub fn dialog(sharing: &Sharing, title: &str, run: &Callback<Command>) -> Html {
     let beside = |event: &MouseEvent| {
         event.target_dyn_into::<Element>().is_some_and(|target| target.id() == SHARE_DIALOG)
     };
-    let closing = act.reform(|_: MouseEvent| close());
-    let onclick = Callback::from(move |event: MouseEvent| {
-        if beside(&event) {
-            closing.emit(event);
-        }
-    });
+    let onclick = maybe(&act, move |event| beside(&event).then(close));
     let body = sharing.shared().map(|shared| body(sharing, shared, title, &act));
     html! {
         <dialog id={SHARE_DIALOG} class="share" aria-labelledby="share-title" {oncancel} {onkeydown} {onclick}>

@@ -4,6 +4,7 @@
 //! stage by keyboard.
 
 use crate::dom::pointer::under;
+use crate::view::controls::on_key;
 use page_core::command::Command;
 use page_core::design::command::CanvasCommand;
 use page_core::stage::command::StageCommand;
@@ -32,17 +33,16 @@ pub fn pressed(
     run: &Callback<Command>,
     back: impl Fn(Point) -> Point + 'static,
 ) -> Callback<KeyboardEvent> {
-    let (canvas, run) = (canvas.clone(), run.clone());
-    Callback::from(move |event: KeyboardEvent| {
-        let element = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-        let Some(element) = element.filter(|_| !event.default_prevented()) else { return };
-        if event.ctrl_key() || event.meta_key() || event.alt_key() {
-            return;
+    let canvas = canvas.clone();
+    on_key(run, move |event| {
+        let element = event.target_dyn_into::<Element>()?;
+        if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() {
+            return None;
         }
         let target = under(&element);
         let cutting = matches!(element.closest(".cutting"), Ok(Some(_)));
         let arranging = matches!(element.closest(".movable"), Ok(Some(_)));
-        let command = match (event.key().as_str(), arrow(&event.key())) {
+        match (event.key().as_str(), arrow(&event.key())) {
             (key @ ("Enter" | " "), _) => match target {
                 Target::Node(id) if cutting && key == "Enter" => {
                     Some(Command::Stage(StageCommand::Cut(id, event.shift_key())))
@@ -91,10 +91,6 @@ pub fn pressed(
                 }
             }
             _ => None,
-        };
-        if let Some(command) = command {
-            event.prevent_default();
-            run.emit(command);
         }
     })
 }
@@ -103,7 +99,7 @@ pub fn pressed(
 pub fn focused(canvas: &NodeRef, run: &Callback<Command>) -> Callback<FocusEvent> {
     let (canvas, run) = (canvas.clone(), run.clone());
     Callback::from(move |event: FocusEvent| {
-        let element = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+        let element = event.target_dyn_into::<Element>();
         let Some(element) = element.filter(|it| it.matches(":focus-visible").unwrap_or(false))
         else {
             return;

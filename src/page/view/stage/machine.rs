@@ -3,7 +3,7 @@
 //! Its transitions are one stop for the Tab key. Arrow keys move among them, and Enter or Space presses one.
 
 use crate::dom::focus::give_focus;
-use crate::view::controls::value_of;
+use crate::view::controls::{maybe, value_of};
 use crate::view::drawing::element;
 use crate::view::memo::{MemoView, memo};
 use crate::view::stage::figure;
@@ -77,12 +77,9 @@ impl MachineView {
         if roles.len() < 2 {
             return html! {};
         }
-        let run = self.run.clone();
-        let onchange = move |event: Event| {
-            if let Ok(role) = value_of(&event).parse() {
-                run.emit(Command::Stage(StageCommand::ShowMachine(role)));
-            }
-        };
+        let onchange = maybe(&self.run, |event| {
+            Some(Command::Stage(StageCommand::ShowMachine(value_of(&event).parse().ok()?)))
+        });
         let option = |(index, name): &(u8, String)| {
             html! { <option key={format!("{index} {role}")} value={index.to_string()} selected={index == role}>{ name }</option> }
         };
@@ -98,13 +95,9 @@ impl MachineView {
             return html! { <g transform={format!("translate({})", item.at)}>{ for item.elements.iter().map(element) }</g> };
         }
         let go = Command::Stage(StageCommand::GoToTransition(*transition));
-        let (run, pressed) = (self.run.clone(), go.clone());
+        let pressed = go.clone();
         let onclick = self.run.reform(move |_: MouseEvent| go.clone());
-        let onkeydown = move |event: KeyboardEvent| {
-            if is_press(&event) {
-                run.emit(pressed.clone());
-            }
-        };
+        let onkeydown = maybe(&self.run, move |event| is_press(&event).then(|| pressed.clone()));
         // Without the focus, Space still plays the run after a click.
         let onmousedown = |event: MouseEvent| event.prevent_default();
         html! {

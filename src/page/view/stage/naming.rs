@@ -13,7 +13,6 @@ use page_core::stage::pointer::Target;
 use page_core::stage::update::NODE_NAME;
 use scenario::limits;
 use view::geometry::{Rect, point};
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -38,7 +37,7 @@ pub fn pressed_twice(run: &Callback<Command>) -> Callback<MouseEvent> {
 pub fn key_pressed(run: &Callback<Command>) -> Callback<KeyboardEvent> {
     let run = run.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let element = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+        let element = event.target_dyn_into::<Element>();
         if event.key() == "F2" {
             element.iter().for_each(|it| open(it, &run));
         }

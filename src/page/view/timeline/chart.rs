@@ -2,7 +2,7 @@
 //! cursor. It is rendered twice: faintly as a whole, and in full colour up to the cursor, where
 //! [`crate::dom::motion`] moves the edge.
 
-use crate::view::controls::side_id;
+use crate::view::controls::{on_key, side_id};
 use crate::view::memo::MemoView;
 use crate::view::picture::group;
 use crate::view::timeline::metrics;
@@ -20,7 +20,6 @@ use view::geometry::{Point, point};
 use view::stage::impairments::ImpairmentKind;
 use view::text::decimal::decimal;
 use view::timeline::LinkFault;
-use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
@@ -184,7 +183,7 @@ fn scrubbing(props: &Lanes) -> (Callback<PointerEvent>, Callback<PointerEvent>) 
             .map(|whole| (whole, (props.chart.top - OVERVIEW, props.chart.top - 2.0)));
         let on_rail = Rc::clone(&on_rail);
         move |event: &PointerEvent| {
-            let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+            let target = event.target_dyn_into::<Element>();
             let svg = target.and_then(|it| it.closest("svg.timeline").ok().flatten());
             if let Some(svg) = svg {
                 let _ = svg.set_pointer_capture(event.pointer_id());
@@ -225,7 +224,7 @@ fn scrubbing(props: &Lanes) -> (Callback<PointerEvent>, Callback<PointerEvent>) 
 
 /// The position of an event in the timeline.
 pub fn pointer_position(event: &PointerEvent) -> Option<Point> {
-    let target = event.target()?.dyn_into::<Element>().ok()?;
+    let target = event.target_dyn_into::<Element>()?;
     let bounds = target.closest("svg.timeline").ok()??.get_bounding_client_rect();
     let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
     Some(point(x - bounds.left(), y - bounds.top()))
@@ -233,13 +232,13 @@ pub fn pointer_position(event: &PointerEvent) -> Option<Point> {
 
 /// Whether the press began on the timeline itself, not on a branch.
 pub fn is_held(event: &PointerEvent) -> bool {
-    let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+    let target = event.target_dyn_into::<Element>();
     target.is_some_and(|it| it.has_pointer_capture(event.pointer_id()))
 }
 
 /// The branch that was pressed.
 fn branch_under(event: &PointerEvent) -> Option<BranchId> {
-    let target = event.target()?.dyn_into::<Element>().ok()?;
+    let target = event.target_dyn_into::<Element>()?;
     let ghost = target.closest("[data-course]").ok()??;
     let number: usize = ghost.get_attribute("data-course")?.parse().ok()?;
     Some(number.checked_sub(1).map_or(BranchId::Trunk, BranchId::Branch))
@@ -247,9 +246,8 @@ fn branch_under(event: &PointerEvent) -> Option<BranchId> {
 
 /// Keyboard navigation like in a slider.
 fn keys(props: &Lanes) -> Callback<KeyboardEvent> {
-    let (run, until) = (props.run.clone(), props.chart.scale.to);
-    let leap = Duration(until.0 / 20);
-    Callback::from(move |event: KeyboardEvent| {
+    let leap = Duration(props.chart.scale.to.0 / 20);
+    on_key(&props.run, move |event| {
         let command = match event.key().as_str() {
             "ArrowRight" | "ArrowUp" => Command::Step,
             "ArrowLeft" | "ArrowDown" => Command::StepBack,
@@ -260,10 +258,8 @@ fn keys(props: &Lanes) -> Callback<KeyboardEvent> {
             "+" | "=" => Command::Timeline(TimelineCommand::Zoom(0.625, None)),
             "-" => Command::Timeline(TimelineCommand::Zoom(1.6, None)),
             "0" => Command::Timeline(TimelineCommand::Fit),
-            // Other keys belong to the page.
-            _ => return,
+            _ => return None,
         };
-        event.prevent_default();
-        run.emit(command);
+        Some(command)
     })
 }

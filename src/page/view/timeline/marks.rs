@@ -1,6 +1,7 @@
 //! The markers above the timeline as buttons. A click goes to the time of a marker. Dragging, or
 //! Shift with an arrow key, moves an action or a note in time.
 
+use crate::view::controls::capture_pointer;
 use crate::view::memo::MemoView;
 use page_core::command::Command;
 use page_core::shared::{ByAddress, px};
@@ -59,12 +60,8 @@ impl MarksView {
             Callback::from(move |event: PointerEvent| {
                 if event.is_primary() && event.button() <= 0 {
                     event.stop_propagation();
-                    if event.type_() == "pointerdown"
-                        && event.button() == 0
-                        && let Some(target) =
-                            event.target().and_then(|it| it.dyn_into::<Element>().ok())
-                    {
-                        let _ = target.set_pointer_capture(event.pointer_id());
+                    if event.type_() == "pointerdown" && event.button() == 0 {
+                        capture_pointer(event.clone());
                     }
                     run.emit(Command::Timeline(make(at, f64::from(event.client_x()))));
                 }
@@ -110,7 +107,7 @@ fn keys(at: usize, x: f64, run: &Callback<Command>) -> Callback<KeyboardEvent> {
 }
 
 fn focus_beside(event: &KeyboardEvent, forward: bool) {
-    let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+    let target = event.target_dyn_into::<Element>();
     let Some(mark) = target.and_then(|it| it.closest(".spot").ok().flatten()) else { return };
     let next = if forward { mark.next_element_sibling() } else { mark.previous_element_sibling() };
     if let Some(next) = next.and_then(|it| it.dyn_into::<SvgElement>().ok()) {

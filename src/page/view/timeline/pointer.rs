@@ -1,5 +1,6 @@
 //! Converts browser events on the space-time diagram to commands.
 
+use crate::view::controls::on_key;
 use crate::view::timeline::tools::STEP;
 use kernel::time::Time;
 use page_core::command::Command;
@@ -7,7 +8,6 @@ use page_core::timeline::SPACETIME;
 use page_core::timeline::command::TimelineCommand;
 use view::geometry::{Point, clamp, point};
 use view::spacetime::Direction;
-use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent, WheelEvent};
 use yew::prelude::*;
 
@@ -58,8 +58,7 @@ pub fn pointers(run: &Callback<Command>) -> Pointers {
 
 /// The wheel scrolls, and zooms with Ctrl.
 fn wheel(run: &Callback<Command>) -> Callback<WheelEvent> {
-    let run = run.clone();
-    Callback::from(move |event: WheelEvent| {
+    run.reform(|event: WheelEvent| {
         event.prevent_default();
         let by = if event.delta_x() == 0.0 { event.delta_y() } else { event.delta_x() };
         let act = match event.ctrl_key() || event.meta_key() {
@@ -69,13 +68,13 @@ fn wheel(run: &Callback<Command>) -> Callback<WheelEvent> {
             }
             false => TimelineCommand::Pan(by / WHEEL),
         };
-        run.emit(Command::Timeline(act));
+        Command::Timeline(act)
     })
 }
 
 /// The diagram of an event, and the position in it.
 fn pointer_position(event: &web_sys::MouseEvent) -> Option<(Element, Point)> {
-    let target = event.target()?.dyn_into::<Element>().ok()?;
+    let target = event.target_dyn_into::<Element>()?;
     let svg = target.closest(&format!("#{SPACETIME}")).ok()??;
     let bounds = svg.get_bounding_client_rect();
     let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
@@ -84,10 +83,9 @@ fn pointer_position(event: &web_sys::MouseEvent) -> Option<(Element, Point)> {
 
 /// Keyboard navigation in the diagram.
 pub fn keys(run: &Callback<Command>) -> Callback<KeyboardEvent> {
-    let run = run.clone();
-    Callback::from(move |event: KeyboardEvent| {
+    on_key(run, |event| {
         if event.ctrl_key() || event.meta_key() || event.alt_key() {
-            return;
+            return None;
         }
         let command = match event.key().as_str() {
             "ArrowLeft" => Command::Timeline(TimelineCommand::Walk(Direction::Before)),
@@ -102,10 +100,8 @@ pub fn keys(run: &Callback<Command>) -> Callback<KeyboardEvent> {
             "0" => Command::Timeline(TimelineCommand::Fit),
             "Home" => Command::Seek(Time::ZERO),
             "End" => Command::SeekEnd,
-            // Other keys belong to the page.
-            _ => return,
+            _ => return None,
         };
-        event.prevent_default();
-        run.emit(command);
+        Some(command)
     })
 }

@@ -1,5 +1,6 @@
 //! The space-time diagram, its caption, and the edge that changes the height of the timeline.
 
+use crate::view::controls::{capture_pointer, maybe, on_key};
 use crate::view::memo::{MemoView, memo, memo_of};
 use crate::view::picture::group;
 use crate::view::timeline::pointer::{keys, pointers};
@@ -10,8 +11,7 @@ use page_core::timeline::scene::{Highlight, Scene};
 use page_core::timeline::{SHARE, SPACETIME, TimelineState};
 use view::geometry::point;
 use view::spacetime::picture::Layer;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, PointerEvent};
+use web_sys::PointerEvent;
 use yew::prelude::*;
 
 /// The caption while no event is selected.
@@ -36,30 +36,20 @@ pub fn edge(timeline_state: &TimelineState, run: &Callback<Command>) -> Html {
     if !timeline_state.diagram {
         return html! {};
     }
-    let onpointerdown = Callback::from(|event: PointerEvent| {
-        if let Some(edge) = event.target().and_then(|it| it.dyn_into::<Element>().ok()) {
-            let _ = edge.set_pointer_capture(event.pointer_id());
-        }
+    let onpointermove = maybe(run, move |event: PointerEvent| {
+        let height = page_height - f64::from(event.client_y());
+        (event.buttons() == 1).then_some(Command::Timeline(TimelineCommand::Height(height)))
     });
-    let dragged = run.clone();
-    let onpointermove = Callback::from(move |event: PointerEvent| {
-        if event.buttons() == 1 {
-            let height = page_height - f64::from(event.client_y());
-            dragged.emit(Command::Timeline(TimelineCommand::Height(height)));
-        }
-    });
-    let (pressed, share) = (run.clone(), timeline_state.share);
-    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+    let share = timeline_state.share;
+    let onkeydown = on_key(run, move |event| {
         let to = match event.key().as_str() {
             "ArrowUp" => share + 0.03,
             "ArrowDown" => share - 0.03,
             "Home" => SHARE.0,
             "End" => SHARE.2,
-            // Other keys belong to the page.
-            _ => return,
+            _ => return None,
         };
-        event.prevent_default();
-        pressed.emit(Command::Timeline(TimelineCommand::Height(to * page_height)));
+        Some(Command::Timeline(TimelineCommand::Height(to * page_height)))
     });
     let usual = run.reform(move |_: MouseEvent| {
         Command::Timeline(TimelineCommand::Height(SHARE.1 * page_height))
@@ -69,7 +59,7 @@ pub fn edge(timeline_state: &TimelineState, run: &Callback<Command>) -> Html {
         <div class="strip-edge" role="separator" tabindex="0" aria-orientation="horizontal"
             aria-label="Height of the space-time diagram" title="Drag to make the diagram taller; double-click to reset"
             aria-controls={SPACETIME} aria-valuemin={percent(SHARE.0)} aria-valuemax={percent(SHARE.2)}
-            aria-valuenow={percent(share)} {onpointerdown} {onpointermove} {onkeydown} ondblclick={usual} />
+            aria-valuenow={percent(share)} onpointerdown={capture_pointer} {onpointermove} {onkeydown} ondblclick={usual} />
     }
 }
 

@@ -1,6 +1,6 @@
 //! The folded timeline: the steps of the run on one line. [`crate::dom::motion`] moves its cursor.
 
-use crate::view::controls::side_id;
+use crate::view::controls::{maybe, on_key, side_id};
 use crate::view::memo::MemoView;
 use crate::view::timeline::chart::{divergence, is_held, pointer_position, slider_name};
 use kernel::prose;
@@ -46,7 +46,7 @@ impl MemoView for StepTrack {
         html! {
             <svg class="timeline step-track" id={side_id("timeline", self.second)} width="100%" height={px(TRACK)}
                 role="slider" tabindex="0" aria-label={slider_name(self.second)} aria-valuemin="0" aria-valuenow="0"
-                aria-valuemax={decimal(end, 3).to_string()} onkeydown={self.listener(key)}
+                aria-valuemax={decimal(end, 3).to_string()} onkeydown={on_key(&self.run, key)}
                 onpointerdown={&scrub} onpointermove={scrub}>
                 <path class="whole" d={line(Time::ZERO, Time::NEVER)} />
                 <path class="under-fault" d={faults} />
@@ -60,11 +60,6 @@ impl MemoView for StepTrack {
 }
 
 impl StepTrack {
-    fn listener<E>(&self, command: impl Fn(E) -> Option<Command> + 'static) -> Callback<E> {
-        let run = self.run.clone();
-        Callback::from(move |event| command(event).into_iter().for_each(|found| run.emit(found)))
-    }
-
     fn stop(&self, track: Track, index: usize) -> Html {
         let step = &self.steps.list[index];
         let is_current = index + 1 == self.reached;
@@ -93,7 +88,7 @@ impl StepTrack {
     /// A press on a step goes there, and dragging moves the cursor along.
     fn scrubbing(&self) -> Callback<PointerEvent> {
         let (steps, width) = (self.steps.clone(), self.width);
-        self.listener(move |event: PointerEvent| {
+        maybe(&self.run, move |event: PointerEvent| {
             let is_press = event.type_() == "pointerdown" && event.button() == 0;
             if !event.is_primary() || !(is_press || is_held(&event)) {
                 return None;
@@ -125,15 +120,12 @@ fn requests(RequestMarks { served, degraded, failed, waiting, totals }: RequestM
     }
 }
 
-fn key(event: KeyboardEvent) -> Option<Command> {
-    let command = match event.key().as_str() {
+fn key(event: &KeyboardEvent) -> Option<Command> {
+    Some(match event.key().as_str() {
         "ArrowRight" | "ArrowUp" | "PageUp" => Command::NextMoment,
         "ArrowLeft" | "ArrowDown" | "PageDown" => Command::PreviousMoment,
         "Home" => Command::Seek(Time::ZERO),
         "End" => Command::SeekEnd,
-        // Other keys belong to the page.
         _ => return None,
-    };
-    event.prevent_default();
-    Some(command)
+    })
 }

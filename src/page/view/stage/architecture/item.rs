@@ -1,5 +1,6 @@
 //! An item of a diagram: its elements, and what pointers and keys can do with it.
 
+use crate::view::controls::on_key;
 use crate::view::drawing::element;
 use crate::view::memo::MemoView;
 use kernel::ids::{MessageId, NodeId};
@@ -145,19 +146,16 @@ impl MemoView for ItemView {
         // The stage finds what was pressed by these attributes, which a message does not have.
         let onpointerdown =
             matches!(self.role, Role::Message(_)).then(|| pressed(&self.run, command.clone()));
-        let (run, is_stop) =
-            (self.run.clone(), self.is_stop || matches!(self.role, Role::Replica { .. }));
+        let is_stop = self.is_stop || matches!(self.role, Role::Replica { .. });
         let with_shift = match self.role {
             Role::Card { index, .. } => {
                 Command::Stage(StageCommand::Cards(CardsCommand::Toggle(index)))
             }
             _ => command.clone(),
         };
-        let onkeydown = Callback::from(move |event: KeyboardEvent| {
-            if matches!(event.key().as_str(), "Enter" | " ") {
-                event.prevent_default();
-                run.emit(if event.shift_key() { &with_shift } else { &command }.clone());
-            }
+        let onkeydown = on_key(&self.run, move |event| {
+            let command = if event.shift_key() { &with_shift } else { &command };
+            matches!(event.key().as_str(), "Enter" | " ").then(|| command.clone())
         });
         html! {
             <g {class} role="button" tabindex={if is_stop { "0" } else { "-1" }}

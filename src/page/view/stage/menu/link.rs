@@ -1,6 +1,6 @@
 //! The form of a link: it cuts the link, or changes how messages travel, in one or both directions.
 
-use crate::view::controls::{field_of, order};
+use crate::view::controls::{field_of, on_submit, order};
 use crate::view::stage::menu::{Menu, act, row};
 use kernel::action::{Action, Link, LinkSettings};
 use kernel::ids::NodeId;
@@ -79,10 +79,9 @@ fn settings(menu: &Menu, from: NodeId, to: NodeId) -> LinkSettings {
 /// Applies the fields that the user has changed.
 fn submit(menu: &Menu, a: NodeId, b: NodeId) -> Callback<SubmitEvent> {
     let (there, back) = (settings(menu, a, b), settings(menu, b, a));
-    let (names, run) = (menu.names.clone(), menu.run.clone());
-    Callback::from(move |event: SubmitEvent| {
-        event.prevent_default();
-        let value = |name: &str| field_of(&event, name).unwrap_or_default();
+    let names = menu.names.clone();
+    on_submit(menu.run, move |event| {
+        let value = |name: &str| field_of(event, name).unwrap_or_default();
         let (link, now) = match value("#link-way").as_str() {
             "1" => (Link { from: a, to: b, both: false }, vec![there]),
             "2" => (Link { from: b, to: a, both: false }, vec![back]),
@@ -96,9 +95,9 @@ fn submit(menu: &Menu, a: NodeId, b: NodeId) -> Callback<SubmitEvent> {
                 text.push_str(&format!(" {word}={wanted}"));
             }
         }
-        run.emit(match text.len() == unchanged {
+        Some(match text.len() == unchanged {
             true => Command::CloseMenu,
             false => Command::Edit(Edit::ActFromText(text)),
-        });
+        })
     })
 }

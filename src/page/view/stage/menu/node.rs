@@ -1,6 +1,6 @@
 //! The menu of a node: its five main verbs, then rarer faults, its timers, and the pattern's inputs.
 
-use crate::view::controls::{field_of, help_text};
+use crate::view::controls::{field_of, help_text, on_submit};
 use crate::view::stage::menu::{Menu, act, button, group, node_group, row};
 use kernel::action::Action;
 use kernel::clock::{ClockChange, Drift, Offset};
@@ -142,13 +142,11 @@ fn links(menu: &Menu, node: &NodeFrame) -> Html {
 
 /// The processing time of the node for each event.
 fn speed(node: &NodeFrame, run: &Callback<Command>) -> Html {
-    let (id, name, sender) = (node.id, node.name.clone(), run.clone());
+    let (id, name) = (node.id, node.name.clone());
     let slow = node.slow > Duration::ZERO;
-    let onsubmit = Callback::from(move |event: SubmitEvent| {
-        event.prevent_default();
-        if let Some(by) = field_of(&event, "input") {
-            sender.emit(Command::Edit(Edit::ActFromText(format!("slow {name} by {by}"))));
-        }
+    let onsubmit = on_submit(run, move |event| {
+        let by = field_of(event, "input")?;
+        Some(Command::Edit(Edit::ActFromText(format!("slow {name} by {by}"))))
     });
     let choices = SLOW.iter().filter(|by| **by != node.slow);
     let form = html! {
@@ -172,13 +170,12 @@ fn speed(node: &NodeFrame, run: &Callback<Command>) -> Html {
 
 /// The clock of the node.
 fn clock(node: &NodeFrame, run: &Callback<Command>) -> Html {
-    let (id, name, sender) = (node.id, node.name.clone(), run.clone());
+    let (id, name) = (node.id, node.name.clone());
     let (offset, drift) = node.clock.map_or_else(Default::default, |it| (it.offset, it.drift));
-    let onsubmit = Callback::from(move |event: SubmitEvent| {
-        event.prevent_default();
-        let field = |id| field_of(&event, id).unwrap_or_default();
+    let onsubmit = on_submit(run, move |event| {
+        let field = |id| field_of(event, id).unwrap_or_default();
         let text = format!("clock {name} offset={} drift={}", field("#offset"), field("#drift"));
-        sender.emit(Command::Edit(Edit::ActFromText(text)));
+        Some(Command::Edit(Edit::ActFromText(text)))
     });
     let set = |label: &str, offset, drift| {
         let change = ClockChange { offset, drift };
@@ -240,12 +237,10 @@ pub fn input_form(
     let takes = |it: &&InputSpec| it.roles.is_empty() || it.roles.contains(&role);
     let known: Vec<_> = known.filter(takes).collect();
     let Some(first) = known.first().copied() else { return html! {} };
-    let (name, run) = (name.to_string(), run.clone());
-    let onsubmit = Callback::from(move |event: SubmitEvent| {
-        event.prevent_default();
-        if let Some(value) = field_of(&event, "input") {
-            run.emit(Command::Edit(Edit::ActFromText(format!("input {name} {value}"))));
-        }
+    let name = name.to_string();
+    let onsubmit = on_submit(run, move |event| {
+        let value = field_of(event, "input")?;
+        Some(Command::Edit(Edit::ActFromText(format!("input {name} {value}"))))
     });
     let helps = known.iter().map(|it| {
         html! {

@@ -1,6 +1,6 @@
 //! The menu of a node group: commands for all members, and a list of them.
 
-use crate::view::controls::field_of;
+use crate::view::controls::{on_submit, value_of};
 use crate::view::stage::menu::{Menu, act, button, row};
 use kernel::action::Action;
 use kernel::host::Status;
@@ -20,16 +20,10 @@ pub fn body(menu: &Menu, node_group: &NodeGroup, index: usize) -> Html {
     let role = &menu.info.roles[usize::from(node_group.role)];
     let found = found(menu, node_group);
     let rest = found.len().saturating_sub(LISTED);
-    let oninput = run
-        .reform(|event: InputEvent| Command::FindMember(crate::view::controls::value_of(&event)));
-    let (first, sender) = (found.first().map(|it| it.id), run.clone());
+    let oninput = run.reform(|event: InputEvent| Command::FindMember(value_of(&event)));
+    let first = found.first().map(|it| it.id);
     let at = menu.at;
-    let onsubmit = Callback::from(move |event: SubmitEvent| {
-        event.prevent_default();
-        if let (Some(id), Some(_)) = (first, field_of(&event, "input")) {
-            sender.emit(Command::Open(Selection::Node(id), at));
-        }
-    });
+    let onsubmit = on_submit(run, move |_| Some(Command::Open(Selection::Node(first?), at)));
     html! {
         <div class="menu">
             <h2>{ title(role, node_group.members.len()) }</h2>

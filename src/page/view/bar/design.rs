@@ -80,29 +80,24 @@ impl DesignBar {
     }
 
     fn options(&self, name: String, run: &Callback<Command>) -> Html {
-        let row = |icon, name: &str, command, class| Row {
-            icon,
-            name: name.to_string().into(),
-            command: Command::Review(ReviewCommand::Decision(command)),
-            class,
+        let row = |icon, name: &str, command| {
+            Row::new(icon, name, Command::Review(ReviewCommand::Decision(command)))
         };
         let choices = self.options.iter().map(|(id, name)| {
             row(
                 if *id == self.shown { icons::CHECK } else { "" },
                 name,
                 DecisionCommand::Choose(*id),
-                "",
             )
         });
         let mut rows = Vec::from_iter(choices);
-        rows.push(row(icons::PLUS, "New option", DecisionCommand::AddOption, "apart"));
+        rows.push(row(icons::PLUS, "New option", DecisionCommand::AddOption).apart());
         if let OptionId::Variant(index) = self.shown {
-            rows.push(row(icons::UP, "Make it the design", DecisionCommand::Adopt(index), ""));
+            rows.push(row(icons::UP, "Make it the design", DecisionCommand::Adopt(index)));
             rows.push(row(
                 icons::CLOSE,
                 "Remove it",
                 DecisionCommand::Remove(BranchId::Option(index)),
-                "",
             ));
         }
         let button = html! { <><span>{ &name }</span>{ icon(icons::MORE) }</> };

@@ -33,6 +33,17 @@ pub struct Row {
     pub class: &'static str,
 }
 
+impl Row {
+    pub fn new(icon: &'static str, name: &str, command: Command) -> Row {
+        Row { icon, name: name.to_string().into(), command, class: "" }
+    }
+
+    /// The same entry below a line.
+    pub fn apart(self) -> Row {
+        Row { class: "apart", ..self }
+    }
+}
+
 /// Entries under a heading.
 pub struct Group {
     pub heading: String,

@@ -148,18 +148,14 @@ fn tool(
 
 /// The menu of the pattern's stories. The open one has a mark.
 fn stories(props: &Bar) -> Html {
-    let row = |story: &Rc<Scenario>| Row {
-        icon: if *story.title == *props.title { icons::CHECK } else { icons::PLAY },
-        name: story.title.clone().into(),
-        command: Command::OpenStory(Rc::clone(story)),
-        class: "",
+    let row = |story: &Rc<Scenario>| {
+        let icon = if *story.title == *props.title { icons::CHECK } else { icons::PLAY };
+        Row::new(icon, &story.title, Command::OpenStory(Rc::clone(story)))
     };
     let pattern = props.stories.first().map(|story| story.pattern);
-    let live = pattern.filter(|pattern| Mode::Live.text(pattern).is_some()).map(|pattern| Row {
-        icon: if Mode::Live.title() == &*props.title { icons::CHECK } else { icons::INPUT },
-        name: Mode::Live.title().into(),
-        command: Command::OpenStoryById(pattern.info.id, Mode::Live.id()),
-        class: "",
+    let live = pattern.filter(|pattern| Mode::Live.text(pattern).is_some()).map(|pattern| {
+        let icon = if Mode::Live.title() == &*props.title { icons::CHECK } else { icons::INPUT };
+        Row::new(icon, Mode::Live.title(), Command::OpenStoryById(pattern.info.id, Mode::Live.id()))
     });
     let mut groups = story_groups::of(&props.stories).into_iter().map(|group| Group {
         heading: group.heading,

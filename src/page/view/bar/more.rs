@@ -21,8 +21,7 @@ use yew::prelude::*;
 /// The entries, from top to bottom.
 fn rows(bar: &Bar) -> Vec<Row> {
     let Bar { dark, has_legend, .. } = *bar;
-    let row =
-        |icon, name: &'static str, command| Row { icon, name: name.into(), command, class: "" };
+    let row = Row::new;
     let (look, name) = if dark { (icons::SUN, "Light theme") } else { (icons::MOON, "Dark theme") };
     let mut rows = Vec::new();
     if bar.is_read_only {
@@ -58,7 +57,7 @@ fn rows(bar: &Bar) -> Vec<Row> {
             Command::Panels(PanelCommand::Legend),
         ),
         Row { class: "for-reading", ..row(icons::LINK, "Share", Command::Share) },
-        Row { class: "apart", ..row(icons::PLUS, "New from a pattern…", Command::Gallery(true)) },
+        row(icons::PLUS, "New from a pattern…", Command::Gallery(true)).apart(),
         row(icons::PEN, "New design", Command::NewDesign(0)),
         row(icons::DELAY, "Recent…", Command::Storage(StorageCommand::Recent(true))),
         row(icons::INPUT, "Open file…", Command::Storage(StorageCommand::ChooseFile)),
@@ -68,7 +67,7 @@ fn rows(bar: &Bar) -> Vec<Row> {
     }
     rows.extend([
         row(icons::DOWNLOAD, "Download .faultline", Command::Storage(StorageCommand::Download)),
-        Row { class: "apart", ..row(look, name, Command::ToggleTheme) },
+        row(look, name, Command::ToggleTheme).apart(),
         row(icons::FLAG, "Take the tour", Command::Tour(TourCommand::Start)),
     ]);
     if !standalone::is_on() {

@@ -15,11 +15,8 @@ pub fn contents(summary: &Summary, run: &Callback<Command>) -> Html {
     let lists = [("change", icons::FLAG, &summary.changes), ("note", icons::PEN, &summary.notes)];
     let groups =
         lists.into_iter().filter(|(.., list)| !list.is_empty()).map(|(noun, icon, list)| {
-            let row = |entry: &Contribution| Row {
-                icon,
-                name: format!("{}{}", when(entry.place), entry.text).into(),
-                command: Command::Visit(entry.place),
-                class: "",
+            let row = |entry: &Contribution| {
+                Row::new(icon, &(when(entry.place) + &entry.text), Command::Visit(entry.place))
             };
             Group {
                 heading: prose::count(list.len(), noun),

@@ -79,19 +79,14 @@ impl Promises {
 
     /// The menu of the promises that the design could make.
     fn offers(&self, offered: Vec<String>) -> Html {
-        let row = |name: String, command| Row {
-            icon: icons::PLUS,
-            name: name.into(),
-            command,
-            class: "",
-        };
+        let row = |name: &str, command| Row::new(icons::PLUS, name, command);
         let flows = self.flows.iter().flat_map(|flows| flows.iter());
         let duties = flows.flat_map(|flow| &flow.handlers).flat_map(|handler| &handler.promise);
         let duties = duties
             .filter(|duty| !duty.is_chosen)
-            .map(|duty| row(duty.label.clone(), edit(duty.edit.clone())));
+            .map(|duty| row(&duty.label, edit(duty.edit.clone())));
         let offered = offered.into_iter().map(|promise| {
-            row(promise.clone(), Command::Design(Change::Promise(String::new(), promise)))
+            row(&promise, Command::Design(Change::Promise(String::new(), promise.clone())))
         });
 
         let foot = html! { <p class="help">{ "To promise something about payments, give their step an effect, such as “charged”." }</p> };

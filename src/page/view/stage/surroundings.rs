@@ -209,22 +209,13 @@ impl MemoView for Tools {
 
 impl Tools {
     fn faults(&self) -> Html {
-        let row = |icon, name: &str, command| Row {
-            icon,
-            name: name.to_string().into(),
-            command,
-            class: "",
-        };
         let scripted = self
             .scripted
             .iter()
-            .map(|(label, script)| row(icons::FLAG, label, Command::Inject(script.clone())));
+            .map(|(label, script)| Row::new(icons::FLAG, label, Command::Inject(script.clone())));
         let blocks = self.blocks.iter().enumerate().map(|(card, title)| {
-            row(
-                icons::FLAG,
-                &format!("{title}…"),
-                Command::Open(Selection::NodeGroup(card), Point::default()),
-            )
+            let open = Command::Open(Selection::NodeGroup(card), Point::default());
+            Row::new(icons::FLAG, &format!("{title}…"), open)
         });
         let (search, opened) = match self.stage.is_design() {
             true => {
@@ -235,8 +226,8 @@ impl Tools {
             }
         };
         let tools = [
-            row(icons::CUT, "Draw across links to cut them", Command::ToggleCutTool),
-            row(icons::DIE, search, opened),
+            Row::new(icons::CUT, "Draw across links to cut them", Command::ToggleCutTool),
+            Row::new(icons::DIE, search, opened),
         ];
         let subject = if self.stage.is_design() {
             "a block or an edge"

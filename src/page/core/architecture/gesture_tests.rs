@@ -176,7 +176,7 @@ fn gesture(model: &mut Model, rng: &mut Rng) -> (&'static str, Vec<String>) {
     match below(16) {
         0 | 1 => drag_with(model, Target::Ground, [from, to], below(2) == 0),
         2..=4 => click(model, &one, below(2) == 0),
-        5 if diagram(model).moves_cards() => pull(model, &one, (to - from) * 0.3),
+        5 if diagram(model).is_arranging => pull(model, &one, (to - from) * 0.3),
         6 => _ = update(model, for_paste(OLD_LINK.into())),
         7 if selected.len() <= 3 => cards(model, CardsCommand::Copy),
         8 if has_room => {

@@ -36,11 +36,6 @@ impl Diagram {
         cards
     }
 
-    /// Whether dragging a card moves it, and does not partition it.
-    pub fn moves_cards(&self) -> bool {
-        self.is_arranging
-    }
-
     /// The cards that a marquee touches.
     pub fn cards_in(&self, marquee: Rect) -> impl Iterator<Item = usize> {
         (0..self.plan.cards.len()).filter(move |card| self.plan.cards[*card].area.touches(marquee))

@@ -169,7 +169,7 @@ impl Model {
         let command =
             match diagram.hold.point(pointer.scaled(1.0 / scale), pane.picture.is_cutting()) {
                 None => {
-                    if !was_busy && !diagram.moves_cards() {
+                    if !was_busy && !diagram.is_arranging {
                         diagram.pick_replica(&pane.session);
                     }
                     // The popover would hide the cards that a drag is aimed at.
@@ -200,7 +200,7 @@ impl Model {
                     None
                 }
                 Some(Gesture::Drop(Drag { grip: DragTarget::NodeGroup(card), from, at }))
-                    if diagram.moves_cards() =>
+                    if diagram.is_arranging =>
                 {
                     Some(Command::Canvas(CanvasCommand::Move(card, at - from)))
                 }
@@ -208,7 +208,7 @@ impl Model {
                     marquee(&points).map(|area| cards(CardsCommand::Marquee { area, adds }))
                 }
                 // Nothing on the canvas injects a fault.
-                Some(_) if diagram.moves_cards() => None,
+                Some(_) if diagram.is_arranging => None,
                 Some(Gesture::Stroke(points, one_way)) => {
                     diagram.cut(&points, !one_way).map(|it| Command::Edit(Edit::Act(it)))
                 }

@@ -31,11 +31,11 @@ pub fn handles(diagram: &Diagram) -> Html {
 
 /// The places where the dragged cards would land.
 pub fn landings(diagram: &Diagram) -> Html {
-    let Some(drag) = diagram.hold.drag().filter(|_| diagram.moves_cards()) else { return html! {} };
+    let Some(drag) = diagram.hold.drag().filter(|_| diagram.is_arranging) else { return html! {} };
     match drag.grip {
         DragTarget::NodeGroup(card) if card < diagram.plan.cards.len() => {
             let areas = diagram.landings(card, drag.at - drag.from);
-            areas.into_iter().map(|area| rect("landing", area, None)).collect()
+            areas.into_iter().map(|area| rect("landing", area)).collect()
         }
         _ => html! {},
     }

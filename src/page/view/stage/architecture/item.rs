@@ -144,8 +144,13 @@ impl MemoView for ItemView {
             Role::Message(_) | Role::Partition | Role::Annotation => Default::default(),
         };
         // The stage finds what was pressed by these attributes, which a message does not have.
-        let onpointerdown =
-            matches!(self.role, Role::Message(_)).then(|| pressed(&self.run, command.clone()));
+        let onpointerdown = matches!(self.role, Role::Message(_)).then(|| {
+            let command = command.clone();
+            self.run.reform(move |event: PointerEvent| {
+                event.stop_propagation();
+                command.clone()
+            })
+        });
         let is_stop = self.is_stop || matches!(self.role, Role::Replica { .. });
         let with_shift = match self.role {
             Role::Card { index, .. } => {
@@ -182,29 +187,17 @@ impl ItemView {
             (Role::Route { .. } | Role::Partition, Some(Element::Path(path))) => {
                 html! { <path class="track" d={path.data.clone()} /> }
             }
-            (Role::Place { handle, .. }, _) => rect("body", *handle, None),
+            (Role::Place { handle, .. }, _) => rect("body", *handle),
             (Role::Card { corner: Some(corner), .. }, _) => {
-                html! { <>{ rect("body", area.grown(4.0), None) }{ rect("unfold", *corner, None) }</> }
+                html! { <>{ rect("body", area.grown(4.0)) }{ rect("unfold", *corner) }</> }
             }
-            _ => rect("body", area.grown(4.0), None),
+            _ => rect("body", area.grown(4.0)),
         }
     }
 }
 
-/// Handles a press, which the stage then does not see.
-pub fn pressed(run: &Callback<Command>, command: Command) -> Callback<PointerEvent> {
-    run.reform(move |event: PointerEvent| {
-        event.stop_propagation();
-        command.clone()
-    })
-}
-
-pub fn rect(
-    class: &'static str,
-    area: Rect,
-    onpointerdown: Option<Callback<PointerEvent>>,
-) -> Html {
+pub fn rect(class: &'static str, area: Rect) -> Html {
     html! {
-        <rect {class} x={px(area.left)} y={px(area.top)} width={px(area.width())} height={px(area.height())} rx="10" {onpointerdown} />
+        <rect {class} x={px(area.left)} y={px(area.top)} width={px(area.width())} height={px(area.height())} rx="10" />
     }
 }

@@ -72,7 +72,7 @@ pub fn diagram(pane: &Pane, marked: &[NodeId], edits: bool, run: &Callback<Comma
         keyed(index, view)
     };
     html! {
-        <g class={classes!("architecture", "drawing", diagram.moves_cards().then_some("movable"))} transform={format!("scale({})", decimal(diagram.scale(), 4))}>
+        <g class={classes!("architecture", "drawing", diagram.is_arranging.then_some("movable"))} transform={format!("scale({})", decimal(diagram.scale(), 4))}>
             <g>{ for diagram.items.iter().enumerate().map(view) }</g>
             // The popover does the same for keys and screen readers.
             <g aria-hidden="true">
@@ -82,7 +82,7 @@ pub fn diagram(pane: &Pane, marked: &[NodeId], edits: bool, run: &Callback<Comma
                 { handles::landings(diagram) }
                 { for lifted.map(|lifted| lifted.view(diagram)) }
                 if let Some(area) = marquee {
-                    { item::rect("marquee", area, None) }
+                    { item::rect("marquee", area) }
                 } else if let Some(points) = stroke {
                     <path class="stroke" d={polyline(points)} />
                 }
@@ -105,7 +105,7 @@ fn lifted<'a>(diagram: &'a Diagram, pane: &Pane) -> Option<Lifted<'a>> {
             _ => Vec::new(),
         },
         by: drag.at - drag.from,
-        landing: match diagram.moves_cards() {
+        landing: match diagram.is_arranging {
             true => Landing::Nothing,
             false => diagram.landing(drag, pane.session.frame()),
         },
@@ -132,7 +132,7 @@ impl Lifted<'_> {
         let crack = (self.landing == Landing::Apart).then(|| crack(self.item.area));
         html! {
             <>
-                { for self.home.map(|home| item::rect("landing", home, None)) }
+                { for self.home.map(|home| item::rect("landing", home)) }
                 <g class="lifted" aria-hidden="true" transform={format!("translate({} {})", px(self.by.x), px(self.by.y))}>
                     { for carried.chain(&crack).map(element) }
                 </g>

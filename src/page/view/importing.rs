@@ -1,6 +1,6 @@
 //! The dialog of the import: its files, what each part and arrow is taken for, and the remarks.
 
-use crate::view::controls::{checked_of, icon, icon_button, maybe, value_of};
+use crate::view::controls::{checked_of, icon, icon_button, maybe, option, value_of};
 use crate::view::picture::fitted;
 use crate::view::stage::request::sized;
 use import::{ArrowKind, Connection, Kind, Part};
@@ -133,7 +133,8 @@ fn source(index: usize, source: &Source, change: &Callback<Change>) -> Html {
 fn choices(draft: &Draft, change: &Callback<Change>) -> Html {
     let Draft { report, options, .. } = draft;
     let chosen = options.diagram.or(report.diagram);
-    let diagram = |(index, title): (usize, &String)| option(index, title, chosen == Some(index));
+    let diagram =
+        |(index, title): (usize, &String)| option(&index.to_string(), title, chosen == Some(index));
     let choose = maybe(change, |event| value_of(&event).parse().ok().map(Change::Diagram));
     let profile = |name: &String| {
         let profile = name.clone();
@@ -166,12 +167,6 @@ fn choices(draft: &Draft, change: &Callback<Change>) -> Html {
             }
         </>
     }
-}
-
-/// An entry of a list. It is created anew when it becomes the chosen one, because an entry that the user has
-/// once chosen ignores its attribute.
-fn option(index: usize, text: &str, selected: bool) -> Html {
-    html! { <option key={2 * index + usize::from(selected)} value={index.to_string()} {selected}>{ text }</option> }
 }
 
 fn remarks(remarks: &[String]) -> Html {
@@ -218,7 +213,7 @@ fn row(index: usize, part: &Part, draft: &Draft, change: &Callback<Change>) -> H
             </th>
             <td>
                 <select class="field" aria-label={format!("Kind of {}", part.name)} aria-describedby={why.clone()} {onchange}>
-                    { for Kind::ALL.iter().enumerate().map(|(index, it)| option(index, it.word(), *it == kind)) }
+                    { for Kind::ALL.iter().enumerate().map(|(index, it)| option(&index.to_string(), it.word(), *it == kind)) }
                 </select>
             </td>
             <td id={why}>{ if correction.is_some() { "you chose it" } else { &part.why } }</td>

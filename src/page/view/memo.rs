@@ -64,10 +64,9 @@ impl<T: PartialEq + 'static, F: Fn() -> Html + 'static> MemoView for Of<T, F> {
 }
 
 /// A type-erased [`MemoView`].
-trait AnyView {
+trait AnyView: Any {
     fn draw(&self) -> Html;
-    fn shows_the_same_as(&self, other: &dyn AnyView) -> bool;
-    fn as_any(&self) -> &dyn Any;
+    fn shows_the_same_as(&self, other: &dyn Any) -> bool;
 }
 
 impl<T: MemoView> AnyView for T {
@@ -75,12 +74,8 @@ impl<T: MemoView> AnyView for T {
         self.view()
     }
 
-    fn shows_the_same_as(&self, other: &dyn AnyView) -> bool {
-        other.as_any().downcast_ref::<T>().is_some_and(|other| self == other)
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
+    fn shows_the_same_as(&self, other: &dyn Any) -> bool {
+        other.downcast_ref::<T>().is_some_and(|other| self == other)
     }
 }
 
@@ -112,7 +107,7 @@ impl Component for Memo {
     }
 
     fn changed(&mut self, ctx: &Context<Memo>, before: &MemoProps) -> bool {
-        let type_of = |props: &MemoProps| props.view.0.as_any().type_id();
+        let type_of = |props: &MemoProps| (&*props.view.0 as &dyn Any).type_id();
         self.generation += u32::from(type_of(ctx.props()) != type_of(before));
         true
     }

@@ -10,7 +10,7 @@ use crate::view::stage::menu;
 use crate::view::stage::menu::Menu;
 use crate::view::stage::{StageSlots, architecture, arrows, machine, naming, note, surroundings};
 use crate::view::timeline::tools;
-use crate::view::timeline::transport::{self, Timing, Transport};
+use crate::view::timeline::transport::{self, Transport};
 use crate::view::until::{self, UntilProps};
 use crate::view::{guide, notices};
 use compare::Side;
@@ -234,26 +234,20 @@ impl Page<'_> {
         let pane = self.pane();
         let (steps, now) = (pane.steps.shown(), pane.session.now());
         let next_note = steps.notes.iter().find(|at| **at > now).or(steps.notes.first());
-        transport::timing(Timing {
-            transport: Transport {
-                playing: self.model.playback.is_playing(),
-                speed: self.model.playback.speed(),
-                auto: self.model.playback.is_auto(),
-                pace: self.model.playback.auto_pace(),
-                moments: steps.nearby(now).map(Option::<&_>::cloned),
-                notes: next_note.map(|at| (steps.notes.len(), *at)),
-                document: ByAddress(Rc::clone(pane.session.document())),
-                branch: pane.session.branch(),
-                scenario: ByAddress(Rc::clone(pane.session.scenario())),
-                diagram: pane.timeline.diagram,
-                here: self.model.panes.are_two().then(|| self.model.panes.side()),
-                run: self.send.run.clone(),
-            },
-            charts: self.charts(),
-            until,
-            diagram: self.tool(|it| it.spacetime),
-            timeline_state: &pane.timeline,
-            run: &self.send.run,
-        })
+        let transport = Transport {
+            playing: self.model.playback.is_playing(),
+            speed: self.model.playback.speed(),
+            auto: self.model.playback.is_auto(),
+            pace: self.model.playback.auto_pace(),
+            moments: steps.nearby(now).map(Option::<&_>::cloned),
+            notes: next_note.map(|at| (steps.notes.len(), *at)),
+            document: ByAddress(Rc::clone(pane.session.document())),
+            branch: pane.session.branch(),
+            scenario: ByAddress(Rc::clone(pane.session.scenario())),
+            diagram: pane.timeline.diagram,
+            here: self.model.panes.are_two().then(|| self.model.panes.side()),
+            run: self.send.run.clone(),
+        };
+        transport::timing(self, transport, until)
     }
 }

@@ -53,7 +53,9 @@ impl Pane {
             subject,
         );
         chart.divergence = self.timeline.divergence;
-        self.annotate(&mut chart);
+        if let Some(metrics) = &mut chart.metrics {
+            metrics.match_scales(&self.timeline.scales_beside);
+        }
         self.timeline.chart.set(charted, ByAddress::new(chart));
         true
     }

@@ -3,7 +3,6 @@
 use crate::command::Selection;
 use crate::model::Model;
 use crate::pane::Pane;
-use crate::timeline::chart::TimelineView;
 use view::timeline::metrics::Subject;
 
 /// The time for computing the future within one frame, in milliseconds.
@@ -22,12 +21,6 @@ impl Pane {
             _ => None,
         });
         subject.unwrap_or_default()
-    }
-
-    /// Gives the charts the scales of the other pane.
-    pub fn annotate(&self, chart: &mut TimelineView) {
-        let Some(metrics) = &mut chart.metrics else { return };
-        metrics.match_scales(&self.timeline.scales_beside);
     }
 }
 

@@ -7,36 +7,25 @@ use crate::view::picture::{group, use_width};
 use kernel::time::Time;
 use page_core::command::Command;
 use page_core::shared::{ByAddress, Declared, px};
-use page_core::snapshot::Snapshot;
 use pattern::declare::{Form, Info};
 use view::charts::plot::{RunCharts, describe};
 use view::geometry::point;
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
-/// One of the pattern's charts.
-pub fn chart(
-    info: Declared<Info>,
-    index: usize,
-    snapshot: &ByAddress<Snapshot>,
-    run: &Callback<Command>,
-) -> Html {
-    html! { <Plotted {info} {index} plots={snapshot.plots.clone()} now={snapshot.now} run={run.clone()} /> }
-}
-
 /// The data of a chart.
 #[derive(Properties, PartialEq)]
-struct PlottedProps {
-    info: Declared<Info>,
-    index: usize,
-    plots: ByAddress<RunCharts>,
-    now: Time,
-    run: Callback<Command>,
+pub struct PlottedProps {
+    pub info: Declared<Info>,
+    pub index: usize,
+    pub plots: ByAddress<RunCharts>,
+    pub now: Time,
+    pub run: Callback<Command>,
 }
 
 /// A chart that describes its values, at the cursor or at the pointer.
 #[component]
-fn Plotted(props: &PlottedProps) -> Html {
+pub fn Plotted(props: &PlottedProps) -> Html {
     let asked = use_state_eq(|| None::<Time>);
     let PlottedProps { info, index, plots, now, run } = props;
     let (width, ruler) = use_width();

@@ -186,7 +186,9 @@ impl Side {
             Panel::Events => events::events(info.0, snapshot, run),
             Panel::History => history::history(snapshot, run),
             Panel::Services => services::services(snapshot, run),
-            Panel::Chart(index) => charts::chart(*info, usize::from(index), snapshot, run),
+            Panel::Chart(index) => html! {
+                <charts::Plotted info={*info} index={usize::from(index)} plots={snapshot.plots.clone()} now={snapshot.now} run={run.clone()} />
+            },
             Panel::Trace => trace::trace(snapshot, run),
             Panel::Metrics => snapshot.beside.as_deref().map(table::metrics).unwrap_or_default(),
             Panel::Divergence => {

@@ -2,6 +2,7 @@
 
 use crate::view::controls::{icon, icon_button, option, value_of};
 use crate::view::memo::{MemoView, memo};
+use crate::view::props::Page;
 use crate::view::timeline::spacetime;
 use crate::view::timeline::tools::{fold, tools};
 use compare::Side;
@@ -11,26 +12,16 @@ use page_core::command::Command;
 use page_core::playback::{Pace, SPEEDS};
 use page_core::shared::ByAddress;
 use page_core::stage::Stage;
-use page_core::timeline::TimelineState;
 use page_core::timeline::steps::RunStep;
 use scenario::{BranchId, Scenario};
 use std::rc::Rc;
 use view::{icons, text};
 use yew::prelude::*;
 
-pub struct Timing<'a> {
-    pub transport: Transport,
-    pub charts: Html,
-    /// The button “Run until”, with its form.
-    pub until: Html,
-    /// The space-time diagram.
-    pub diagram: Html,
-    pub timeline_state: &'a TimelineState,
-    pub run: &'a Callback<Command>,
-}
-
-pub fn timing(props: Timing) -> Html {
-    let Timing { transport, charts, until, diagram, timeline_state, run } = props;
+/// The footer. `until` is the button “Run until”, with its form.
+pub fn timing(page: &Page, transport: Transport, until: Html) -> Html {
+    let timeline_state = &page.pane().timeline;
+    let run = &page.send.run;
     let fold = fold(timeline_state, Stage::of(transport.scenario.pattern), run);
     let transport = Rc::new(transport);
     html! {
@@ -42,8 +33,8 @@ pub fn timing(props: Timing) -> Html {
                 { memo(Choices(transport)) }
                 { fold }
             </div>
-            { charts }
-            <div class="strip">{ diagram }</div>
+            { page.charts() }
+            <div class="strip">{ page.tool(|tools| tools.spacetime) }</div>
         </footer>
     }
 }

@@ -11,8 +11,8 @@ use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{
-    Element, Event, EventTarget, HtmlDialogElement, HtmlElement, HtmlInputElement, KeyboardEvent,
-    ResizeObserver, Response, Window,
+    Document, Element, Event, EventTarget, HtmlDialogElement, HtmlElement, HtmlInputElement,
+    KeyboardEvent, ResizeObserver, Response, Window,
 };
 use yew::Callback;
 
@@ -125,6 +125,10 @@ pub fn window() -> Option<Window> {
     web_sys::window()
 }
 
+pub fn document() -> Option<Document> {
+    window()?.document()
+}
+
 /// The key that was pressed. `clicked` says whether the focus was set by a pointer.
 pub fn press(event: &KeyboardEvent, clicked: bool) -> KeyPress {
     let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
@@ -149,13 +153,12 @@ pub fn press(event: &KeyboardEvent, clicked: bool) -> KeyPress {
 
 /// Whether a presentation is running, which has its own keys.
 fn is_presenting() -> bool {
-    let document = window().and_then(|window| window.document());
-    document.is_some_and(|it| it.query_selector(".app.presenting").is_ok_and(|it| it.is_some()))
+    document().is_some_and(|it| it.query_selector(".app.presenting").is_ok_and(|it| it.is_some()))
 }
 
 /// Enters or leaves full screen. Browsers can refuse.
 pub fn full_screen(on: bool) {
-    let Some(document) = window().and_then(|window| window.document()) else { return };
+    let Some(document) = document() else { return };
     if on == is_full_screen() {
         return;
     }
@@ -177,8 +180,7 @@ pub fn full_screen(on: bool) {
 
 /// Whether the page fills the screen.
 pub fn is_full_screen() -> bool {
-    let document = window().and_then(|window| window.document());
-    document.is_some_and(|it| it.fullscreen_element().is_some())
+    document().is_some_and(|it| it.fullscreen_element().is_some())
 }
 
 /// Opens or closes a modal dialog.
@@ -195,8 +197,7 @@ pub fn set_dialog(id: &str, open: bool) {
 /// Focuses an element, and selects the text of a field.
 pub fn select(id: &str) {
     let Some(target) = element::<Element>(id) else { return };
-    let _ = target.dyn_ref::<HtmlElement>().map(HtmlElement::focus);
-    let _ = target.dyn_ref::<web_sys::SvgElement>().map(web_sys::SvgElement::focus);
+    super::focus::give_focus(&target);
     if let Some(input) = target.dyn_ref::<HtmlInputElement>() {
         input.select();
     }
@@ -204,7 +205,7 @@ pub fn select(id: &str) {
 
 /// The element with this id.
 pub fn element<T: JsCast>(id: &str) -> Option<T> {
-    window()?.document()?.get_element_by_id(id)?.dyn_into().ok()
+    document()?.get_element_by_id(id)?.dyn_into().ok()
 }
 
 /// Whether the user has asked the browser to save data. Not all browsers say so.
@@ -229,7 +230,7 @@ pub fn address() -> String {
 
 /// Sets the title of the tab.
 pub fn set_title(title: &str) {
-    if let Some(document) = window().and_then(|window| window.document()) {
+    if let Some(document) = document() {
         document.set_title(title);
     }
 }

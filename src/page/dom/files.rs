@@ -43,7 +43,7 @@ fn forget(url: &str) {
 pub fn download(name: &str, bytes: &[u8], kind: &str) {
     let Some(url) = hold(bytes, kind) else { return };
     let link = || {
-        let link = browser::window()?.document()?.create_element("a").ok()?;
+        let link = browser::document()?.create_element("a").ok()?;
         link.set_attribute("href", &url).ok()?;
         link.set_attribute("download", name).ok()?;
         link.dyn_into::<HtmlElement>().ok()
@@ -60,16 +60,16 @@ fn draw(url: yew::AttrValue, done: Callback<Option<(Blob, String)>>) {
             let image = HtmlImageElement::new().ok()?;
             image.set_src(&url);
             JsFuture::from(image.decode()).await.ok()?;
-            let document = browser::window()?.document()?;
+            let document = browser::document()?;
             let canvas: HtmlCanvasElement =
                 document.create_element("canvas").ok()?.dyn_into().ok()?;
             let (width, height) =
                 (f64::from(image.natural_width()), f64::from(image.natural_height()));
             canvas.set_width((width * SCALE) as u32);
             canvas.set_height((height * SCALE) as u32);
-            let title_button: CanvasRenderingContext2d =
+            let context: CanvasRenderingContext2d =
                 canvas.get_context("2d").ok().flatten()?.dyn_into().ok()?;
-            title_button
+            context
                 .draw_image_with_html_image_element_and_dw_and_dh(
                     &image,
                     0.0,
@@ -88,12 +88,6 @@ fn draw(url: yew::AttrValue, done: Callback<Option<(Blob, String)>>) {
         };
         done.emit(drawn.await);
     });
-}
-
-/// Copies a picture, and reports whether the browser allowed it.
-fn copy_picture(picture: Option<&(Blob, String)>, done: Callback<bool>) {
-    let written = picture.and_then(|(blob, _)| clipboard::write_item(PNG, blob));
-    spawn_local(async move { done.emit(clipboard::succeeds(written).await) });
 }
 
 /// The file that the page offers.
@@ -144,6 +138,8 @@ impl Files {
 
     /// Copies the picture in pixels, and reports whether the browser allowed it.
     pub fn copy(&self, done: Callback<bool>) {
-        copy_picture(self.pixels.borrow().as_ref(), done);
+        let written =
+            self.pixels.borrow().as_ref().and_then(|(blob, _)| clipboard::write_item(PNG, blob));
+        spawn_local(async move { done.emit(clipboard::succeeds(written).await) });
     }
 }

@@ -86,7 +86,7 @@ impl FocusKeeper {
 
 /// The focused element. The page's body, which has the focus by default, does not count.
 pub fn focused() -> Option<Element> {
-    browser::window()?.document()?.active_element().filter(|it| it.tag_name() != "BODY")
+    browser::document()?.active_element().filter(|it| it.tag_name() != "BODY")
 }
 
 /// Focuses an element.
@@ -160,9 +160,8 @@ pub fn is_within(id: &str) -> bool {
 
 /// Focuses a node on the stage.
 pub fn node(id: NodeId) {
-    let document = browser::window().and_then(|it| it.document());
     let node = format!("[data-node][data-id='{0}'], [data-block='{0}']", id.0);
-    if let Some(node) = document.and_then(|it| it.query_selector(&node).ok()?) {
+    if let Some(node) = browser::document().and_then(|it| it.query_selector(&node).ok()?) {
         give_focus(&node);
     }
 }

@@ -5,7 +5,7 @@ use page_core::share::hosting::Hosting;
 
 /// The ids of the file's patterns, with spaces between them.
 fn patterns() -> Option<String> {
-    browser::window()?.document()?.document_element()?.get_attribute("data-patterns")
+    browser::document()?.document_element()?.get_attribute("data-patterns")
 }
 
 /// Whether the page runs from a file.
@@ -33,9 +33,8 @@ pub fn storage_scope() -> String {
 
 /// Where the page runs. `faultline open` and standalone files name the team's page.
 pub fn hosting() -> Hosting {
-    let document = browser::window().and_then(|window| window.document());
-    let meta =
-        document.and_then(|document| document.query_selector("meta[name=faultline-page]").ok()?);
+    let meta = browser::document()
+        .and_then(|page| page.query_selector("meta[name=faultline-page]").ok()?);
     Hosting { site: meta.and_then(|meta| meta.get_attribute("content")), standalone: is_on() }
 }
 

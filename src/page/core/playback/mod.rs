@@ -6,8 +6,6 @@
 pub mod frame;
 #[cfg(test)]
 mod pace_tests;
-#[cfg(test)]
-mod restart_tests;
 pub mod update;
 
 use kernel::time::Time;

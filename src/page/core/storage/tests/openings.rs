@@ -4,6 +4,7 @@ use super::{RAFT, Storage, Tab};
 use crate::command::{Command, Edit};
 use crate::importing::draft::Source;
 use crate::importing::update::{for_files, for_paste};
+use crate::playback::SPEEDS;
 use crate::testing::link_to;
 use kernel::time::Time;
 
@@ -92,4 +93,25 @@ fn a_comparison_with_a_damaged_pane_stays_as_it_was_saved() {
     tab.name("The left one");
     assert_eq!(storage.get("faultline.work.3-3"), Some(damaged));
     assert_eq!(storage.titles().len(), 2);
+}
+
+#[test]
+fn saved_work_keeps_its_speed_after_a_restart_of_the_browser() {
+    let edit = || Command::Edit(Edit::Title("Mine".into()));
+    let speed = |tab: &Tab| SPEEDS[tab.model.playback.speed()].1;
+    let other_story = |storage: &Storage| Tab::at(storage, None, Some("#fencing".into()));
+    for (commands, expected) in [
+        (vec![Command::NewDesign(1), edit()], "1×"),
+        (vec![Command::NewDesign(1), edit(), Command::Faster(true)], "2×"),
+        (vec![Command::NewDesign(1), edit(), Command::Faster(true), Command::Faster(false)], "1×"),
+        (vec![Command::OpenPattern("raft", 0), Command::Speed(8), edit()], "5×"),
+    ] {
+        let storage = Storage::default();
+        let mut tab = Tab::open(&storage);
+        commands.into_iter().for_each(|command| tab.run(command));
+
+        assert_eq!(speed(&tab), expected);
+        assert_eq!(speed(&Tab::open(&storage)), expected);
+        assert_eq!(speed(&other_story(&storage)), speed(&other_story(&Storage::default())));
+    }
 }

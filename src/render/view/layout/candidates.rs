@@ -96,6 +96,7 @@ impl Cards<'_> {
     }
 
     /// Whether no link passes behind a card.
+    #[cfg(test)]
     pub fn is_clear(&self, centres: &[Point]) -> bool {
         let cards = self.at(centres);
         self.links.iter().all(|&(from, to)| covering(&cards, from, to) == 0)

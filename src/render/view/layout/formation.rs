@@ -3,7 +3,6 @@
 use std::f64::consts::{FRAC_PI_2, TAU};
 
 use super::Layout;
-use super::candidates::Cards;
 use crate::geometry::{Point, Rect, clamp, point, polar};
 use kernel::ids::NodeId;
 
@@ -15,56 +14,18 @@ pub fn card(layout: &Layout, node: NodeId) -> Rect {
     layout.measures.footprint(layout.at(node), layout.build(node))
 }
 
-/// The formations that may be tried.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Style {
-    /// Rings, and tiers with one column: no link passes behind another node.
-    Clear,
-    /// Tiers from top to bottom, even if the area is wide.
-    Turned,
-    /// Tiers with several columns, and rings in which links of clients pass behind nodes.
-    Staggered,
-    /// Also rows and columns.
-    Any,
-}
-
-/// A group to be placed: its servers in order, then its clients.
-pub struct Group<'a> {
-    /// The angle of each server on the ring without a partition, clockwise from the top.
-    pub bearings: &'a [f64],
-    /// The shape of each server.
-    pub servers: &'a [NodeShape],
-    /// The shapes of the clients that are placed with them.
-    pub clients: &'a [NodeShape],
-}
-
-/// Places a group within an area: the centres of the servers, then of the clients. `None` if they
-/// do not fit.
-pub fn fit(group: &Group, region: Rect, measures: Measures, style: Style) -> Option<Vec<Point>> {
-    let (servers, clients) = (group.servers.len(), group.clients.len());
-    let pairs =
-        (0..servers).flat_map(|from| (from + 1..servers + clients).map(move |to| (from, to)));
-    let links: Vec<_> = pairs.collect();
-    let builds = group.servers.iter().chain(group.clients);
-    let feet = builds.map(|build| measures.footprint(Point::default(), *build)).collect();
-    let cards = Cards { feet, links: &links };
-
-    let mut arrangements = arrangements(group, region, measures);
-    arrangements.retain(|(centres, _)| style != Style::Clear || cards.is_clear(centres));
-    cards.best(arrangements).map(|(centres, _)| centres)
-}
-
-/// The rings that a group can form, each with a cost for how odd it looks.
+/// The rings that some servers and their clients can form, each with a cost for how odd it looks. The centres of the
+/// servers come first.
 pub(super) fn arrangements(
-    group: &Group,
+    servers: &[NodeShape],
+    clients: &[NodeShape],
     region: Rect,
     measures: Measures,
 ) -> Vec<(Vec<Point>, f64)> {
-    let (servers, clients) = (group.servers.len(), group.clients.len());
+    let (server, client) = (measures.footprints(servers), measures.footprints(clients));
+    let (servers, clients) = (servers.len(), clients.len());
     // A pair lies along the longer side.
-    let usual = if servers + clients == 2 && region.width() > region.height() { 0.75 } else { 0.0 };
-    let first = group.bearings.first().map_or(usual, |bearing| bearing / TAU);
-    let (server, client) = (measures.footprints(group.servers), measures.footprints(group.clients));
+    let first = if servers + clients == 2 && region.width() > region.height() { 0.75 } else { 0.0 };
     let rings_in = |count: usize, area: Rect, foot: Rect| {
         let Some(free) = centres_within(area, foot) else { return Vec::new() };
         // A few cards that are further apart no longer look like a ring.
@@ -257,40 +218,11 @@ pub fn grid(count: usize, region: Rect) -> (Vec<Point>, f64, Point) {
 mod tests {
     use super::*;
 
-    const ROOM: Measures = Measures { scale: 1.0, cells: 4, badges: true };
-    const REGION: Rect = Rect { left: 0.0, top: 0.0, right: 500.0, bottom: 600.0 };
-
-    fn bearings(of: usize, indices: impl IntoIterator<Item = usize>) -> Vec<f64> {
-        indices.into_iter().map(|i| TAU * i as f64 / of as f64).collect()
-    }
-
-    fn placed(bearings: &[f64]) -> Vec<Point> {
-        let servers = vec![NodeShape::SERVER; bearings.len()];
-        fit(&Group { bearings, servers: &servers, clients: &[] }, REGION, ROOM, Style::Clear)
-            .expect("there is room")
-    }
-
-    #[test]
-    fn a_whole_ring_has_its_first_server_at_the_top_and_runs_clockwise() {
-        let at = placed(&bearings(4, 0..4));
-        assert!((at[0].x - at[2].x).abs() < 0.1 && at[0].y < at[1].y);
-        assert!(at[1].x > at[0].x && at[2].y > at[1].y && at[3].x < at[0].x);
-    }
-
-    #[test]
-    fn three_of_five_keep_their_sides() {
-        // n2 is at the lower right, n3 at the lower left, n4 at the upper left.
-        let at = placed(&bearings(5, [2, 3, 4]));
-        assert!(at[0].x > at[1].x && at[0].x > at[2].x && at[2].y < at[1].y);
-    }
-
     #[test]
     fn what_does_not_fit_is_refused() {
-        let small = Rect { right: 100.0, bottom: 100.0, ..REGION };
-        let (bearings, servers) = (&bearings(5, 0..5), &[NodeShape::SERVER; 5]);
-        let ring = Group { bearings, servers, clients: &[] };
-        assert!(fit(&ring, small, ROOM, Style::Any).is_none());
-        let row = Group { bearings: &[], servers: &[], clients: &[NodeShape::CLIENT; 3] };
-        assert!(fit(&row, small, ROOM, Style::Any).is_none());
+        let measures = Measures { scale: 1.0, cells: 4, badges: true };
+        let small = Rect { left: 0.0, top: 0.0, right: 100.0, bottom: 100.0 };
+        assert!(arrangements(&[NodeShape::SERVER; 5], &[], small, measures).is_empty());
+        assert!(arrangements(&[], &[NodeShape::CLIENT; 3], small, measures).is_empty());
     }
 }

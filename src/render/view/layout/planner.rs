@@ -3,7 +3,7 @@
 //! For each size, it tries a ring, a star or tiers, and plain rows, and takes the arrangement with the lowest cost.
 //! A partition matters only where it divides a node group, which then has a box for each side.
 
-use super::formation::{Group, Measures, NodeShape, Style};
+use super::formation::{Measures, NodeShape};
 use super::node_group::{BoxSize, FEW, NodeGroup};
 use super::tiers::{self, AIR, Item};
 use super::{LABELLED, Layout, candidates, formation, measures, node_group, sides, star};
@@ -116,12 +116,7 @@ impl Planner<'_> {
 
         let (mut best, mut least) = (None, f64::MAX);
         for (measures, size_cost) in candidates::in_order(self.size) {
-            let item = |unit| Item {
-                tier: self.tier(unit),
-                foot: self.foot(unit, measures),
-                radius: 0.0,
-                widgets: None,
-            };
+            let item = |unit| Item { tier: self.tier(unit), foot: self.foot(unit, measures) };
             let items: Vec<Item> = self.units.iter().map(item).collect();
             for (share, margin_cost) in MARGINS {
                 let extra = size_cost + margin_cost;
@@ -158,7 +153,7 @@ impl Planner<'_> {
         let (scale, inner) = (measures.text_scale(), region.grown(-AIR));
         let (mut arrangements, ring_lost) = match self.tiers.is_empty() {
             true => (self.rings(inner, measures), NO_RING),
-            false => (tiers::arrangements(items, links, region, scale, Style::Any), 0.0),
+            false => (tiers::arrangements(items, links, region, scale), 0.0),
         };
         arrangements
             .extend(star::fit(items, links, inner, scale).map(|centres| (centres, ring_lost)));
@@ -180,7 +175,7 @@ impl Planner<'_> {
         let first_client =
             builds.iter().position(|build| build.is_client()).filter(|index| *index > 0);
         let (servers, clients) = builds.split_at(first_client.unwrap_or(builds.len()));
-        formation::arrangements(&Group { bearings: &[], servers, clients }, region, measures)
+        formation::arrangements(servers, clients, region, measures)
     }
 
     /// The tier of a unit. In a ring, the clients are a second one.

@@ -50,7 +50,7 @@ mod tests {
 
     fn items(tiers: &[u8]) -> Vec<Item> {
         let foot = Rect { left: -45.0, top: -45.0, right: 45.0, bottom: 50.0 };
-        tiers.iter().map(|tier| Item { tier: *tier, foot, radius: 40.0, widgets: None }).collect()
+        tiers.iter().map(|tier| Item { tier: *tier, foot }).collect()
     }
 
     #[test]

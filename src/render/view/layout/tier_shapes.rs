@@ -3,7 +3,7 @@
 //! All items have the same size, and do not overlap in any shape. [`super::tiers`] chooses the best
 //! one.
 
-use super::formation::{Style, rings};
+use super::formation::rings;
 use crate::geometry::{Point, Rect, point};
 
 /// The positions of a tier's items, relative to its centre.
@@ -36,14 +36,7 @@ impl TierShape {
 
 /// The possible shapes for this many items, the simplest first. `adjacent` says whether the items are
 /// linked to each other.
-pub fn of(
-    count: usize,
-    foot: Rect,
-    height: f64,
-    scale: f64,
-    adjacent: bool,
-    style: Style,
-) -> Vec<TierShape> {
+pub fn of(count: usize, foot: Rect, height: f64, scale: f64, adjacent: bool) -> Vec<TierShape> {
     let steps = count.saturating_sub(1) as f64;
     let span = (height - foot.height()).min(steps * (foot.height() + GAP_MAX * scale));
     if span < 0.0 {
@@ -66,7 +59,7 @@ pub fn of(
         // A shorter column is not level with its neighbours, which lengthens its links.
         list.push(TierShape::of(list[0].spots.iter().map(|spot| *spot * 0.5).collect(), foot));
     }
-    if matches!(style, Style::Staggered | Style::Any) && count > 2 {
+    if count > 2 {
         for widths in [3.0, 2.2, 1.5].into_iter().filter(|_| adjacent) {
             let rings =
                 rings(count, 0.0, Rect::around(Point::default(), widths * foot.width(), span));
@@ -76,7 +69,7 @@ pub fn of(
     } else if span < steps * foot.height() {
         list.clear();
     }
-    if style == Style::Any && span < steps * foot.height() {
+    if span < steps * foot.height() {
         list.extend(rows(count, foot, height, scale));
     }
     list.retain(|shape| !shape.overlaps(foot));
@@ -116,13 +109,11 @@ mod tests {
     fn no_form_overlaps_or_is_higher_than_it_may_be() {
         for count in 1..=12 {
             for height in [126.0, 300.0, 560.0, 900.0] {
-                for style in [Style::Clear, Style::Staggered, Style::Any] {
-                    for form in of(count, FOOT, height, 1.0, true, style) {
-                        let what = format!("{count} in {height}, {style:?}: {form:?}");
-                        assert_eq!(form.spots.len(), count, "{what}");
-                        assert!(!form.overlaps(FOOT), "{what}");
-                        assert!(form.extent.height() <= height + 0.1, "{what}");
-                    }
+                for form in of(count, FOOT, height, 1.0, true) {
+                    let what = format!("{count} in {height}: {form:?}");
+                    assert_eq!(form.spots.len(), count, "{what}");
+                    assert!(!form.overlaps(FOOT), "{what}");
+                    assert!(form.extent.height() <= height + 0.1, "{what}");
                 }
             }
         }

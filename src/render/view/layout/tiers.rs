@@ -4,7 +4,6 @@
 //! item if that can be avoided. [`super::tier_shapes`] has the possible shapes of a tier.
 
 use super::candidates::{Cards, LEAST_GAP};
-use super::formation::Style;
 use super::tier_shapes;
 use super::tier_shapes::TierShape;
 use crate::geometry::{Point, Rect, point};
@@ -17,10 +16,6 @@ pub struct Item {
     pub tier: u8,
     /// The area that it needs, relative to its centre.
     pub foot: Rect,
-    /// Has no effect: links avoid the whole area.
-    pub radius: f64,
-    /// Has no effect: widgets are within the area.
-    pub widgets: Option<Rect>,
 }
 
 /// The minimum distance around everything.
@@ -36,34 +31,17 @@ const TURNED: f64 = 2.0;
 /// Two straight rows are easier to follow than a long zigzag.
 const FOLDED: f64 = -1.5;
 
-/// Places items within an area, and returns their centres in the given order. `edges` are pairs of
-/// linked items. Except for the last style, no link passes behind another item. `None` if they do
-/// not fit.
-pub fn fit(
-    items: &[Item],
-    edges: &[(usize, usize)],
-    region: Rect,
-    scale: f64,
-    style: Style,
-) -> Option<Vec<Point>> {
-    let mut arrangements = arrangements(items, edges, region, scale, style);
-    let cards = cards(items, edges);
-    arrangements.retain(|(centres, _)| style == Style::Any || cards.is_clear(centres));
-    cards.best(arrangements).map(|(centres, _)| centres)
-}
-
 /// The flows that some items can form, each with a cost for how odd it looks.
 pub(super) fn arrangements(
     items: &[Item],
     edges: &[(usize, usize)],
     region: Rect,
     scale: f64,
-    style: Style,
 ) -> Vec<(Vec<Point>, f64)> {
-    let prefers_upright = style == Style::Turned || region.width() < region.height();
+    let prefers_upright = region.width() < region.height();
     let mut arrangements = Vec::new();
     for is_upright in [false, true] {
-        let flow = Flow::of(items, edges, region, scale, style, is_upright);
+        let flow = Flow::of(items, edges, region, scale, is_upright);
         let cost = if is_upright == prefers_upright { 0.0 } else { TURNED };
         // Wide cards in a zigzag have longer links than in a line.
         for zigzag in [0.0, 1.0, -1.0] {
@@ -71,7 +49,7 @@ pub(super) fn arrangements(
             arrangements.extend(placed.map(|(centres, oddness)| (centres, cost + oddness)));
         }
     }
-    arrangements.extend(folded(items, region, scale, style).map(|centres| (centres, FOLDED)));
+    arrangements.extend(folded(items, region, scale).map(|centres| (centres, FOLDED)));
     arrangements
 }
 
@@ -80,7 +58,7 @@ pub(super) fn cards<'a>(items: &[Item], links: &'a [(usize, usize)]) -> Cards<'a
 }
 
 /// A long flow in two rows: the first half from left to right, and below it the rest from right to left.
-fn folded(items: &[Item], region: Rect, scale: f64, style: Style) -> Option<Vec<Point>> {
+fn folded(items: &[Item], region: Rect, scale: f64) -> Option<Vec<Point>> {
     let tiers = Some(tiers(items)).filter(|tiers| tiers.len() >= LONG)?;
     let (first, rest) = tiers.split_at(tiers.len().div_ceil(2));
     let middle = region.centre().y;
@@ -91,8 +69,7 @@ fn folded(items: &[Item], region: Rect, scale: f64, style: Style) -> Option<Vec<
         (rest.concat(), Rect { top: middle, ..region }, true),
     ] {
         let own: Vec<Item> = half.iter().map(|index| items[*index]).collect();
-        for (index, at) in
-            half.iter().zip(Flow::of(&own, &[], area, scale, style, false)?.placed(0.0)?.0)
+        for (index, at) in half.iter().zip(Flow::of(&own, &[], area, scale, false)?.placed(0.0)?.0)
         {
             centres[*index] =
                 if is_reversed { point(area.left + area.right - at.x, at.y) } else { at };
@@ -133,7 +110,6 @@ impl<'a> Flow<'a> {
         edges: &'a [(usize, usize)],
         region: Rect,
         scale: f64,
-        style: Style,
         is_upright: bool,
     ) -> Option<Flow<'a>> {
         let turned = |area: Rect| if is_upright { transposed(area) } else { area };
@@ -144,7 +120,7 @@ impl<'a> Flow<'a> {
             let foot =
                 turned(tier.iter().map(|index| items[*index].foot.grown(AIR)).reduce(Rect::union)?);
             let adjacent = edges.iter().any(|(a, b)| tier.contains(a) && tier.contains(b));
-            let forms = tier_shapes::of(tier.len(), foot, region.height(), scale, adjacent, style);
+            let forms = tier_shapes::of(tier.len(), foot, region.height(), scale, adjacent);
             overhang = overhang.min(0.6 * foot.width());
             columns.push(Column { items: tier, forms });
         }
@@ -248,17 +224,24 @@ mod tests {
     const REGION: Rect = Rect { left: 0.0, top: 0.0, right: 1_000.0, bottom: 600.0 };
 
     fn item(tier: u8) -> Item {
-        Item { tier, foot: Rect::around(Point::default(), 136.0, 90.0), radius: 0.0, widgets: None }
+        Item { tier, foot: Rect::around(Point::default(), 136.0, 90.0) }
     }
 
     fn items(tiers: &[u8]) -> Vec<Item> {
         tiers.iter().map(|tier| item(*tier)).collect()
     }
 
+    /// The best arrangement in which no link passes behind another item.
+    fn fit(items: &[Item], edges: &[(usize, usize)], region: Rect) -> Option<Vec<Point>> {
+        let (mut arrangements, cards) =
+            (arrangements(items, edges, region, 1.0), cards(items, edges));
+        arrangements.retain(|(centres, _)| cards.is_clear(centres));
+        cards.best(arrangements).map(|(centres, _)| centres)
+    }
+
     #[test]
     fn tiers_stand_from_left_to_right_with_their_cards_on_one_line() {
-        let at =
-            fit(&items(&[0, 3, 7]), &[(0, 1), (1, 2)], REGION, 1.0, Style::Clear).expect("room");
+        let at = fit(&items(&[0, 3, 7]), &[(0, 1), (1, 2)], REGION).expect("room");
         assert!(at[0].x < at[1].x && at[1].x < at[2].x);
         assert!(at.iter().all(|it| (it.y - at[0].y).abs() < 0.1));
     }
@@ -266,7 +249,7 @@ mod tests {
     #[test]
     fn on_narrow_ground_they_stand_from_top_to_bottom() {
         let narrow = Rect { right: 300.0, ..REGION };
-        let at = fit(&items(&[0, 1, 1, 2]), &[], narrow, 1.0, Style::Clear).expect("room");
+        let at = fit(&items(&[0, 1, 1, 2]), &[], narrow).expect("room");
         assert!(at[0].y < at[1].y && at[1].x < at[2].x && at[2].y < at[3].y);
     }
 
@@ -274,17 +257,15 @@ mod tests {
     fn a_long_flow_is_folded_if_it_is_too_wide() {
         let (items, edges) = (items(&[0, 1, 2, 3, 4, 5]), [(0, 1), (1, 2), (2, 3), (3, 4), (4, 5)]);
         let narrower = Rect { right: 700.0, ..REGION };
-        let at = fit(&items, &edges, narrower, 1.0, Style::Clear).expect("room");
+        let at = fit(&items, &edges, narrower).expect("room");
         assert!(at[0].x < at[2].x && at[2].y < at[3].y && at[3].x > at[5].x);
-        assert!(cards(&items, &edges).is_clear(&at), "{at:?}");
     }
 
     #[test]
     fn a_tie_over_a_tier_does_not_pass_behind_it() {
         let items = items(&[0, 1, 2]);
         let edges = [(0, 1), (1, 2), (0, 2)];
-        let at = fit(&items, &edges, REGION, 1.0, Style::Clear).expect("room");
-        assert!(cards(&items, &edges).is_clear(&at), "{at:?}");
+        assert!(fit(&items, &edges, REGION).is_some());
     }
 
     #[test]
@@ -293,16 +274,15 @@ mod tests {
             let items = items(&vec![1; count]);
             let pairs = (0..count).flat_map(|a| (0..a).map(move |b| (a, b)));
             let edges: Vec<_> = pairs.collect();
-            let at = fit(&items, &edges, REGION, 1.0, Style::Clear).expect("room");
-            assert!(cards(&items, &edges).is_clear(&at), "{at:?}");
+            assert!(fit(&items, &edges, REGION).is_some());
         }
     }
 
     #[test]
-    fn a_tier_is_one_column_where_it_is_to_be_clear() {
+    fn a_tier_that_is_too_long_for_one_column_gets_several() {
         let items = items(&[0, 1, 1, 1, 1, 1, 1, 1]);
-        assert!(fit(&items, &[(0, 1)], REGION, 1.0, Style::Clear).is_none());
-        assert!(fit(&items, &[(0, 1)], REGION, 1.0, Style::Any).is_some());
+        let arrangements = arrangements(&items, &[(0, 1)], REGION, 1.0);
+        assert!(cards(&items, &[(0, 1)]).best(arrangements).is_some());
     }
 
     #[test]
@@ -317,16 +297,15 @@ mod tests {
         {
             let items = items(tiers);
             let wide = Rect { right: 1_200.0, bottom: 760.0, ..REGION };
-            let at = fit(&items, &edges, wide, 1.0, Style::Staggered).expect("room");
-            assert!(cards(&items, &edges).is_clear(&at), "{at:?}");
+            assert!(fit(&items, &edges, wide).is_some());
         }
     }
 
     #[test]
     fn what_does_not_fit_is_refused() {
         let small = Rect { right: 100.0, bottom: 100.0, ..REGION };
-        assert!(fit(&items(&[0]), &[], small, 1.0, Style::Any).is_none());
-        assert!(fit(&items(&[0; 50]), &[], REGION, 1.0, Style::Any).is_none());
-        assert!(fit(&[], &[], small, 1.0, Style::Clear).is_some_and(|at| at.is_empty()));
+        assert!(fit(&items(&[0]), &[], small).is_none());
+        assert!(fit(&items(&[0; 50]), &[], REGION).is_none());
+        assert!(fit(&[], &[], small).is_some_and(|at| at.is_empty()));
     }
 }

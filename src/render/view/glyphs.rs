@@ -1,13 +1,9 @@
-//! The shapes of messages and nodes as SVG path data, centred on the origin.
+//! The shapes of messages and of signs on links as SVG path data, centred on the origin.
 //!
 //! Messages point to the right and are at most 18 by 12 pixels. Filled shapes are filled with the
 //! colour of the message's kind; the others are stroked with it.
 
-use std::f64::consts::PI;
-
-use super::geometry::polar;
-use super::text::decimal::tenths;
-use pattern::declare::{Glyph, Outline};
+use pattern::declare::Glyph;
 
 /// A shape of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,37 +42,3 @@ pub const BREAK: &str = "M-4 -8L-1 8M1 -8L4 8";
 
 /// The sign on a link that is cut in one direction: an arrow with a bar.
 pub const BARRED_ARROW: &str = "M-9 0H3M-2 -4L3 0L-2 4M7 -6V6";
-
-/// The outline of a node with this radius. Circles and squares begin at the top, clockwise.
-pub fn outline(outline: Outline, radius: f64) -> String {
-    match outline {
-        Outline::Circle => {
-            let r = tenths(radius);
-            format!("M0 -{r}A{r} {r} 0 1 1 0 {r}A{r} {r} 0 1 1 0 -{r}Z")
-        }
-        Outline::Square => {
-            // The corners alone have this size.
-            let radius = radius.max(5.0);
-            let (side, r) = (tenths(radius - 5.0), tenths(radius));
-            format!("M0 -{r}H{side}q5 0 5 5V{side}q0 5 -5 5H-{side}q-5 0 -5 -5V-{side}q0 -5 5 -5Z")
-        }
-        Outline::Hexagon => {
-            // With a corner at the top, there is most space for text.
-            let corners = (0..6).map(|i| polar((f64::from(i) + 0.5) * PI / 3.0) * radius);
-            super::geometry::polyline(&corners.collect::<Vec<_>>()) + "Z"
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn outlines_are_closed() {
-        for shape in [Outline::Circle, Outline::Square, Outline::Hexagon] {
-            let path = outline(shape, 34.0);
-            assert!(path.starts_with('M') && path.ends_with('Z'), "{path}");
-        }
-    }
-}

@@ -2,15 +2,15 @@
 //! broker, a dashed line for an outside system. The name of a node's role decides.
 
 use crate::geometry::point;
-use crate::glyphs::outline;
 use crate::text::decimal::tenths;
 use pattern::declare::{Outline, Role};
+
+/// The radius of the icon of a store or a log.
+pub const RADIUS: f64 = 6.5;
 
 /// What marks the card of a node as one of a well-known kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Symbol {
-    /// The outline that its role declares.
-    Plain(Outline),
     /// A cylinder: it stores data.
     Store,
     /// A row of cells: it keeps messages in order.
@@ -33,65 +33,33 @@ const CONVENTIONS: [(Symbol, &[&str]); 3] = [
 ];
 
 impl Symbol {
-    /// The symbol of nodes with this role.
-    pub fn of(role: &Role) -> Symbol {
+    /// The symbol of nodes with this role. Clients have none.
+    pub fn of(role: &Role) -> Option<Symbol> {
+        if role.outline == Outline::Square {
+            return None;
+        }
         let noun = role.name.rsplit(' ').next().unwrap_or_default();
         let is_named = |nouns: &[&str]| nouns.iter().any(|it| it.eq_ignore_ascii_case(noun));
-        match (CONVENTIONS.iter().find(|it| is_named(it.1)), role.outline) {
-            // A client stays a square.
-            (None, _) | (_, Outline::Square) => Symbol::Plain(role.outline),
-            (Some((symbol, _)), _) => *symbol,
-        }
+        CONVENTIONS.iter().find(|(_, nouns)| is_named(nouns)).map(|(symbol, _)| *symbol)
     }
 
-    /// The outline whose space it takes.
-    pub fn outline(self) -> Outline {
+    /// Its icon as SVG path data, around the origin.
+    pub fn icon(self) -> Option<String> {
+        let at = |x: f64, y: f64| point(x, y) * RADIUS;
+        let corners = |x: f64, y: f64| [at(-x, -y), at(x, -y), at(x, y), at(-x, y)];
         match self {
-            Symbol::Plain(outline) => outline,
-            Symbol::Store | Symbol::Log => Outline::Hexagon,
-            Symbol::Outside => Outline::Circle,
-        }
-    }
-
-    /// Its border as SVG path data, around the origin.
-    pub fn body(self, radius: f64) -> String {
-        let at = |x: f64, y: f64| point(x, y) * radius;
-        match self {
-            Symbol::Plain(_) | Symbol::Outside => outline(self.outline(), radius),
             Symbol::Store => {
-                let arc = format!("A{} 0 0 1", at(0.86, 0.22));
-                let [a, b, c, d] =
-                    [at(-0.86, -0.72), at(0.86, -0.72), at(0.86, 0.72), at(-0.86, 0.72)];
-                format!("M{a}{arc} {b}L{c}{arc} {d}Z")
+                let [a, b, c, d] = corners(0.86, 0.72);
+                let arc = format!("A{} 0 0", at(0.86, 0.22));
+                // The body, and then the front of its lid.
+                Some(format!("M{a}{arc} 1 {b}L{c}{arc} 1 {d}ZM{a}{arc} 0 {b}"))
             }
             Symbol::Log => {
-                format!(
-                    "M{}L{}L{}L{}Z",
-                    at(-1.04, -0.52),
-                    at(1.04, -0.52),
-                    at(1.04, 0.52),
-                    at(-1.04, 0.52)
-                )
+                let [a, b, c, d] = corners(1.04, 0.52);
+                let wall = |x| format!("M{}v{}", at(x, -0.52), tenths(1.04 * RADIUS));
+                Some(format!("M{a}L{b}L{c}L{d}Z{}{}", wall(-0.78), wall(0.78)))
             }
-        }
-    }
-
-    /// The lines within it: the lid of a cylinder, the cells of a log.
-    pub fn detail(self, radius: f64) -> Option<String> {
-        let at = |x: f64, y: f64| point(x, y) * radius;
-        match self {
-            Symbol::Plain(_) | Symbol::Outside => None,
-            Symbol::Store => {
-                Some(format!("M{}A{} 0 0 0 {}", at(-0.86, -0.72), at(0.86, 0.22), at(0.86, -0.72)))
-            }
-            Symbol::Log => {
-                // The name is in the middle cell.
-                let walls = [-0.78, -0.52, 0.52, 0.78].into_iter();
-                let walls = walls.filter(|x: &f64| x.abs() > 0.6 || x.abs() * radius > 11.0);
-                Some(
-                    walls.map(|x| format!("M{}v{}", at(x, -0.52), tenths(1.04 * radius))).collect(),
-                )
-            }
+            Symbol::Outside => None,
         }
     }
 }
@@ -103,12 +71,12 @@ mod tests {
     #[test]
     fn the_last_word_of_a_role_decides() {
         let of = |name, outline| Symbol::of(&Role { name, outline, ..Role::NODE });
-        assert_eq!(of("event store", Outline::Hexagon), Symbol::Store);
-        assert_eq!(of("Redis", Outline::Circle), Symbol::Store);
-        assert_eq!(of("event bus", Outline::Hexagon), Symbol::Log);
-        assert_eq!(of("payment provider", Outline::Circle), Symbol::Outside);
-        assert_eq!(of("store front", Outline::Circle), Symbol::Plain(Outline::Circle));
-        assert_eq!(of("sliding log", Outline::Circle), Symbol::Plain(Outline::Circle));
-        assert_eq!(of("cache", Outline::Square), Symbol::Plain(Outline::Square));
+        assert_eq!(of("event store", Outline::Hexagon), Some(Symbol::Store));
+        assert_eq!(of("Redis", Outline::Circle), Some(Symbol::Store));
+        assert_eq!(of("event bus", Outline::Hexagon), Some(Symbol::Log));
+        assert_eq!(of("payment provider", Outline::Circle), Some(Symbol::Outside));
+        assert_eq!(of("store front", Outline::Circle), None);
+        assert_eq!(of("sliding log", Outline::Circle), None);
+        assert_eq!(of("cache", Outline::Square), None);
     }
 }

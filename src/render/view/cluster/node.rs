@@ -10,7 +10,7 @@ use crate::layout::{Layout, node_group};
 use crate::shape::Anchor;
 use crate::stage::impairments::{Impairment, ImpairmentKind, impairments};
 use crate::stage::verdict::Severity;
-use crate::symbol::Symbol;
+use crate::symbol::{self, Symbol};
 use crate::text::words;
 use crate::widgets::{self, Piece};
 use kernel::host::Status;
@@ -24,8 +24,6 @@ use run::frame::NodeFrame;
 pub(super) const LEADER_BORDER: f64 = 3.2;
 /// How far a text may reach into the padding of its card before it is shortened.
 const OVERHANG: f64 = 4.0;
-/// The radius of the symbol of a store or a log.
-const SYMBOL: f64 = 6.5;
 
 impl Scene<'_> {
     /// A node with all that belongs to it, but without its timer.
@@ -135,7 +133,7 @@ impl Painter<'_> {
         let Look { body: colour, is_solid, .. } = self.look;
         let plate = Path::rounded(self.card, self.measures.corner(self.build)).filled(Colour::Card);
         let body = if self.node.status == Status::Up {
-            let dashes = (Symbol::of(self.role) == Symbol::Outside).then_some("6 6");
+            let dashes = (Symbol::of(self.role) == Some(Symbol::Outside)).then_some("6 6");
             plate.stroked(colour, if is_solid { LEADER_BORDER } else { 1.5 }).dashed(dashes)
         } else {
             // Links would show through the tint.
@@ -155,13 +153,14 @@ impl Painter<'_> {
         };
         self.add("called", write(self.label, font, line, Colour::Ink));
 
-        let (symbol, scale) = (Symbol::of(self.role), self.measures.text_scale());
-        let centre = point(line.right - SYMBOL * scale, line.centre().y);
+        let scale = self.measures.text_scale();
+        let radius = symbol::RADIUS * scale;
+        let centre = point(line.right - radius, line.centre().y);
         let state = self.measures.caption(self.text_origin, self.build);
-        let is_free = line.left + self.measures.name_width(self.build) < centre.x - SYMBOL * scale
+        let is_free = line.left + self.measures.name_width(self.build) < centre.x - radius
             && state.is_some_and(|state| state.top > line.top);
-        if let Some(detail) = symbol.detail(SYMBOL).filter(|_| is_free) {
-            let icon = Path::new(symbol.body(SYMBOL) + &detail).stroked(Colour::Quiet, 1.0);
+        if is_free && let Some(icon) = Symbol::of(self.role).and_then(Symbol::icon) {
+            let icon = Path::new(icon).stroked(Colour::Quiet, 1.0);
             self.layers.push(Layer::path("detail", icon).scaled(centre, scale));
         }
     }

@@ -16,7 +16,6 @@ use crate::cluster::state;
 use crate::drawing::Font;
 use crate::geometry::{Point, Rect, point};
 use crate::shape::LETTERS;
-use crate::symbol::Symbol;
 use crate::text::words;
 use pattern::declare::{Outline, Role, Room, Tone};
 
@@ -32,8 +31,8 @@ pub(crate) const TIMER_GAP: f64 = 4.0;
 /// What determines the size of a node's card.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeShape {
-    /// The kind of node. The card of a square has sharper corners.
-    pub outline: Outline,
+    /// Whether it is a client, whose card has sharper corners.
+    pub is_client: bool,
     /// The space that its role declares for widgets.
     pub room: Room,
     /// The width of its longest state, in average letters; 0 if there is no space for any.
@@ -45,22 +44,17 @@ pub struct NodeShape {
 impl NodeShape {
     /// A typical server, with a log.
     pub const SERVER: NodeShape =
-        NodeShape { outline: Outline::Circle, room: Room::row(8), letters: 9, label: 0 };
+        NodeShape { is_client: false, room: Room::row(8), letters: 9, label: 0 };
     /// A typical client.
     pub const CLIENT: NodeShape =
-        NodeShape { outline: Outline::Square, room: Room::NONE, letters: 7, label: 0 };
+        NodeShape { is_client: true, room: Room::NONE, letters: 7, label: 0 };
 
     /// The shape of nodes with this role.
     pub fn of(role: &Role) -> NodeShape {
         let widths =
             state::all(role).map(|(name, tone)| letters(&words(name), tone == Tone::Leading));
         let letters = widths.fold(letters(state::CRASHED, true), u8::max);
-        NodeShape { outline: Symbol::of(role).outline(), room: role.room, letters, label: 0 }
-    }
-
-    /// Whether it is a client, which reaches all sides of a partition by default.
-    pub fn is_client(self) -> bool {
-        self.outline == Outline::Square
+        NodeShape { is_client: role.outline == Outline::Square, room: role.room, letters, label: 0 }
     }
 }
 
@@ -86,7 +80,7 @@ pub struct Measures {
 impl Measures {
     /// The radius of a card's corners.
     pub(crate) fn corner(self, build: NodeShape) -> f64 {
-        self.scale * if build.is_client() { 5.0 } else { 12.0 }
+        self.scale * if build.is_client { 5.0 } else { 12.0 }
     }
 
     /// How much larger than usual the text is. It is never smaller: small cards have less of it.

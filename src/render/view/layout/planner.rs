@@ -173,7 +173,7 @@ impl Planner<'_> {
             self.units.iter().map(|unit| self.builds[unit.representative().index()]).collect();
         // Clients without servers form the ring themselves.
         let first_client =
-            builds.iter().position(|build| build.is_client()).filter(|index| *index > 0);
+            builds.iter().position(|build| build.is_client).filter(|index| *index > 0);
         let (servers, clients) = builds.split_at(first_client.unwrap_or(builds.len()));
         formation::arrangements(servers, clients, region, measures)
     }
@@ -181,7 +181,7 @@ impl Planner<'_> {
     /// The tier of a unit. In a ring, the clients are a second one.
     fn tier(&self, unit: &Unit) -> u8 {
         let index = unit.representative().index();
-        self.tiers.get(index).copied().unwrap_or(self.builds[index].is_client().into())
+        self.tiers.get(index).copied().unwrap_or(self.builds[index].is_client.into())
     }
 
     fn nowhere(&self) -> Positions {

@@ -5,7 +5,7 @@ use super::*;
 use crate::geometry::Point;
 use crate::layout::formation::{Measures, NodeShape};
 use crate::shape::{LETTERS, extent};
-use pattern::declare::{Outline, Room, Tone};
+use pattern::declare::{Room, Tone};
 use pattern::widget::{
     BucketView, LedgerEntry, LedgerView, LogCell, LogView, PoolView, QueueView, RingPoint,
     RingView, Row, TableView,
@@ -87,7 +87,7 @@ fn rooms() -> impl Iterator<Item = (Rect, Measures)> {
         let measures = Measures { scale, cells, badges: true };
         (1..=8).flat_map(move |columns| (1..=6).map(move |rows| Room { columns, rows })).filter_map(
             move |room| {
-                let build = NodeShape { room, outline: Outline::Hexagon, ..NodeShape::SERVER };
+                let build = NodeShape { room, ..NodeShape::SERVER };
                 Some((measures.room(Point::default(), build)?, measures))
             },
         )

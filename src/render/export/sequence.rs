@@ -173,11 +173,6 @@ impl Sequence {
             self.steps.push(Step::Note { over, text: text.into(), at });
         }
     }
-
-    /// The nodes that occur in it, in order.
-    pub fn nodes(&self) -> Vec<NodeId> {
-        nodes(&self.steps)
-    }
 }
 
 fn nodes(steps: &[Step]) -> Vec<NodeId> {

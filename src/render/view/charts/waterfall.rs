@@ -2,7 +2,7 @@
 //!
 //! Shows the state at a moment: a span that ends later is still open.
 
-use kernel::ids::{NodeId, RecordId, SpanId};
+use kernel::ids::{NodeId, RecordId};
 use kernel::record::Records;
 use kernel::span::SpanStatus;
 use kernel::span::TraceSpan;
@@ -41,8 +41,6 @@ pub struct Trace {
 /// A span of the trace.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SpanBar {
-    /// Its id.
-    pub span: SpanId,
     /// The name of the work.
     pub name: String,
     /// The node that does it.
@@ -87,7 +85,6 @@ impl Waterfall {
             let work = &past[index];
             let end = work.closed.filter(|(record, _)| record.0 < position);
             SpanBar {
-                span: SpanId(index as u32),
                 name: work.name.clone(),
                 node: work.node,
                 depth,
@@ -187,6 +184,7 @@ fn tree(past: &[TraceSpan], own: &[usize]) -> Vec<(usize, usize)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use kernel::ids::SpanId;
     use kernel::record::{EventKind, Record};
 
     fn records(count: u64) -> Records {

@@ -23,7 +23,7 @@ pub fn reserved(layout: &Layout, frame: &Frame, owners: &Owners) -> Vec<Rect> {
         );
         for impairment in impairments(frame, node) {
             let letters = impairment.tag().chars().count();
-            let (area, _) = layout.measures.mark(layout.build(node.id), impairment.kind, letters);
+            let area = layout.measures.mark(layout.build(node.id), impairment.kind, letters);
             areas.push(area.moved(layout.at(node.id)));
         }
     }

@@ -71,7 +71,7 @@ impl Scene<'_> {
         let mut items = Vec::new();
         for (index, group) in self.layout.node_groups.iter().enumerate() {
             let Some(role) = self.info.roles.get(usize::from(group.role)) else { continue };
-            let counts = group.counts_by(role, self.frame, state::index);
+            let counts = group.counts(role, self.frame);
             let mut layers: Vec<Layer> =
                 node_group::pieces(group, role, &counts).into_iter().map(layer).collect();
             // The title follows the frame, and has the look of a node's label.
@@ -104,7 +104,7 @@ pub(super) fn past_fault_tag(layout: &Layout, node: &NodeFrame, owners: &Owners)
         // The present fault matters more.
         _ => return None,
     };
-    let (area, _) = layout.measures.mark(layout.build(node.id), ImpairmentKind::Clock, text.len());
+    let area = layout.measures.mark(layout.build(node.id), ImpairmentKind::Clock, text.len());
     let lift = if node.clock.is_some() { area.height() } else { 0.0 };
     Some(Tag { area: area.moved(point(0.0, -lift)), text, meaning })
 }
@@ -234,7 +234,7 @@ impl Painter<'_> {
         }
 
         let text = impairment.tag();
-        let (area, _) = self.measures.mark(self.build, impairment.kind, text.chars().count());
+        let area = self.measures.mark(self.build, impairment.kind, text.chars().count());
         self.tag(&text, area, &impairment.meaning);
     }
 

@@ -214,22 +214,12 @@ impl NodeGroup {
     /// The number of members in each state, and of those that are not running. Limited to the lines
     /// that fit.
     pub fn counts(&self, role: &Role, frame: &Frame) -> Vec<Count> {
-        self.counts_by(role, frame, |_, node| node.state)
-    }
-
-    /// The same by an index into [`state::all`].
-    pub(crate) fn counts_by(
-        &self,
-        role: &Role,
-        frame: &Frame,
-        state_of: fn(&Role, &NodeFrame) -> u8,
-    ) -> Vec<Count> {
         let mut up = vec![0; state::all(role).count()];
         let (mut paused, mut down) = (0, 0);
         for node in self.members.iter().filter_map(|id| frame.nodes.get(id.index())) {
             match node.status {
                 Status::Up => {
-                    if let Some(count) = up.get_mut(usize::from(state_of(role, node))) {
+                    if let Some(count) = up.get_mut(usize::from(state::index(role, node))) {
                         *count += 1;
                     }
                 }

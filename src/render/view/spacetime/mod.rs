@@ -19,7 +19,7 @@ pub use lanes::Lane;
 pub use navigation::Direction;
 
 use super::geometry::{Point, clamp, point};
-use super::timeline::scale::{Scale, Tick};
+use super::timeline::scale::Scale;
 use super::timeline::window::Window;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
@@ -77,8 +77,6 @@ pub struct Diagram {
     pub range: Range<u32>,
     /// Says which messages are omitted; empty if all are shown.
     pub omitted: String,
-    /// The marks of the axis.
-    pub ticks: Vec<Tick>,
     /// The y coordinate at which the lanes end.
     pub floor: f64,
 }
@@ -201,7 +199,6 @@ impl Diagram {
         let messages = messages(records, first..last);
         let (messages, omitted) = sampling::sample(messages, source, &lanes, chosen);
         let mut diagram = Diagram {
-            ticks: scale.ticks(picture::TICKS),
             range: first as u32..last as u32,
             events: Vec::new(),
             arrows: Vec::new(),

@@ -12,7 +12,7 @@ use kernel::ids::NodeId;
 use kernel::time::Time;
 
 /// The least distance between the ticks of the axis.
-pub(super) const TICKS: f64 = 110.0;
+const TICKS: f64 = 110.0;
 /// The dashes of what follows from the selected event.
 const FUTURE: Option<&str> = Some("5 3");
 

@@ -233,10 +233,7 @@ impl Obstacles {
 /// The places for the sign of a verdict, and for a wrong clock and a slow node.
 fn signs(layout: &Layout, id: NodeId) -> [Rect; 3] {
     let (at, build, measures) = (layout.at(id), layout.build(id), layout.measures);
-    let label = |kind| {
-        let (label, _) = measures.mark(build, kind, USUAL);
-        label.moved(at)
-    };
+    let label = |kind| measures.mark(build, kind, USUAL).moved(at);
     let card = card(layout, id);
     let sign = point(card.right, card.top);
     [Rect::around(sign, SIGN, SIGN), label(ImpairmentKind::Clock), label(ImpairmentKind::Slow)]

@@ -94,8 +94,8 @@ fn rate(drift: Drift) -> String {
 }
 
 impl Measures {
-    /// The area of a tag with this many characters, and its font size.
-    pub fn mark(self, build: NodeShape, kind: ImpairmentKind, characters: usize) -> (Rect, f64) {
+    /// The area of a tag with this many characters.
+    pub fn mark(self, build: NodeShape, kind: ImpairmentKind, characters: usize) -> Rect {
         let (card, letters) = (self.footprint(Point::default(), build), self.letters());
         let (width, height) = (8.0 + 0.6 * letters * characters as f64, 1.3 * letters);
         // Long tags grow away from each other, and from the sign of a verdict.
@@ -106,7 +106,7 @@ impl Measures {
             ImpairmentKind::Slow => (ending_by(divide - 2.0), card.bottom - 4.0),
             ImpairmentKind::Clogged => (divide, card.bottom - 4.0),
         };
-        (Rect { left, top, right: left + width, bottom: top + height }, letters)
+        Rect { left, top, right: left + width, bottom: top + height }
     }
 }
 
@@ -123,7 +123,7 @@ mod tests {
             let measures = Measures { scale, cells: 3, badges: true };
             for build in [NodeShape::SERVER, NodeShape::CLIENT] {
                 for length in 2..=16 {
-                    let rects = KINDS.map(|kind| measures.mark(build, kind, length).0);
+                    let rects = KINDS.map(|kind| measures.mark(build, kind, length));
                     let badge = measures.badge(Point::default(), build).grown(-0.1);
                     for (index, rect) in rects.iter().enumerate() {
                         assert!(!rect.overlaps(badge), "{scale} {length} {index}");
@@ -142,7 +142,7 @@ mod tests {
             let card = measures.footprint(Point::default(), NodeShape::SERVER);
             let sign = Rect::around(Point { x: card.right, y: card.top }, 24.0, 24.0);
             for length in 2..=16 {
-                let (label, _) = measures.mark(NodeShape::SERVER, ImpairmentKind::Clock, length);
+                let label = measures.mark(NodeShape::SERVER, ImpairmentKind::Clock, length);
                 assert!(!label.overlaps(sign), "{scale} {length}");
             }
         }

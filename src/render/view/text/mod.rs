@@ -6,13 +6,10 @@ pub mod decimal;
 pub mod markdown;
 
 use decimal::decimal;
-use kernel::flights::Flight;
 use kernel::ids::{Names, NodeId};
 use kernel::prose;
 pub use kernel::prose::{capital, clock};
-use kernel::record::Loss;
-use kernel::time::{Duration, Time};
-use pattern::declare::Info;
+use kernel::time::Duration;
 
 /// A span with about three digits: `850 µs`, `8.2 ms`, `150 ms`, `1.32 s`.
 pub fn span(span: Duration) -> String {
@@ -65,30 +62,9 @@ pub fn words(name: &str) -> String {
     words
 }
 
-/// Why a message was lost, or will be.
-pub fn loss(reason: Loss) -> &'static str {
-    match reason {
-        Loss::Chance => "lost at random",
-        Loss::Cut => "lost on a cut link",
-        Loss::Down => "lost: the receiver is down",
-        Loss::Dropped => "dropped",
-    }
-}
-
 /// Two nodes as a direction: `n0 → n2`.
 pub fn way(from: NodeId, to: NodeId, names: &Names) -> String {
     format!("{} → {}", names.of(from), names.of(to))
-}
-
-/// A message in flight: `RequestVote from n0 to n2, arrives in 8.2 ms`.
-pub fn flight(flight: &Flight, info: &Info, names: &Names, now: Time) -> String {
-    let kind = info.messages.get(usize::from(flight.kind)).map_or("message", |kind| kind.name);
-    let (from, to) = (names.of(flight.id.from), names.of(flight.id.to));
-    let end = match flight.doom {
-        Some((at, reason)) => format!("will be {} in {}", loss(reason), span(at.since(now))),
-        None => format!("arrives in {}", span(flight.due.since(now))),
-    };
-    format!("{kind} from {from} to {to}, {end}")
 }
 
 /// A number with at most this many decimals, without trailing zeros.
@@ -103,6 +79,7 @@ pub fn short(number: f64, decimals: u32) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use kernel::time::Time;
 
     #[test]
     fn a_list_that_is_too_long_says_how_much_is_left_out() {

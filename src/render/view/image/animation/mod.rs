@@ -19,7 +19,7 @@ use crate::drawing::svg::{elements, paint};
 use crate::explanation::Event;
 use crate::geometry::Point;
 use crate::glyphs::CROSS;
-use crate::layout::{Layout, node_group};
+use crate::layout::Layout;
 use crate::stage::flight::{MessagePath, is_visible, progress};
 use crate::stage::verdict::Verdict;
 use crate::text::decimal::tenths;
@@ -445,11 +445,4 @@ impl Animation<'_> {
 fn write_position(out: &mut String, at: &Point) {
     // Writing to a string cannot fail.
     let _ = write!(out, "{at}");
-}
-
-/// The layout of a frame. It also decides which members of node groups are drawn individually.
-pub fn layout(info: &Info, roles: &[u8], frame: &Frame, size: (f64, f64)) -> Layout {
-    let grouped_roles = node_group::grouped_roles(info, roles, size);
-    let preferred = node_group::examples(frame, &grouped_roles, None);
-    Layout::labelled(info, &frame.labels, roles, &frame.partition, size, &preferred)
 }

@@ -9,7 +9,6 @@ use crate::drawing::{Colour, Font};
 use crate::explanation::{Arrow, Event, Place};
 use crate::geometry::{Point, Rect, along, nearest_on, point};
 use crate::layout::Layout;
-use crate::layout::partition_line::LABEL;
 use crate::layout::places::side_tags;
 use crate::stage::bubble::shared;
 use crate::stage::flight::is_visible;
@@ -62,7 +61,7 @@ pub fn place(layout: &Layout, events: &[Event], reserved: &[Rect]) -> Vec<Mark> 
     let stage = Rect::spanned(Point::default(), point(layout.size.0, layout.size.1)).grown(-2.0);
     let nodes: Vec<_> = layout.representatives().collect();
     let mut taken = layout.areas(&nodes);
-    taken.extend(layout.fault_labels().iter().map(|at| Rect::around(*at, LABEL.0, LABEL.1)));
+    taken.extend(layout.fault_label());
     taken.extend(side_tags(layout).iter().map(|(area, _)| *area));
     taken.extend(reserved);
 
@@ -119,7 +118,7 @@ pub fn place(layout: &Layout, events: &[Event], reserved: &[Rect]) -> Vec<Mark> 
 
 /// Places around a card, where a number covers none of its text. The upper corners have the timer and the sign of a verdict.
 fn corners(layout: &Layout, node: NodeId) -> Vec<Point> {
-    let card = layout.measures.footprint(layout.at(node), layout.build(node)).grown(3.0);
+    let card = layout.card(node).grown(3.0);
     let [.., right, left] = card.corners();
     vec![left, right, left.towards(right, 0.25), left.towards(right, 0.75)]
 }

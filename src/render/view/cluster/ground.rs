@@ -44,10 +44,10 @@ pub fn ground(layout: &Layout, frame: &Frame, offers_healing: bool) -> Vec<Item>
             .push(Item::new(Subject::Decoration, vec![Layer::new("side-tag", vec![words.into()])]));
     }
     // While a node is dragged, the new partition has no time yet.
-    if !frame.partition.is_empty() {
-        for at in layout.fault_labels() {
-            items.push(partition_label(at, frame, offers_healing));
-        }
+    if !frame.partition.is_empty()
+        && let Some(fault) = layout.faults.first()
+    {
+        items.push(partition_label(fault.label_at, frame, offers_healing));
     }
     items
 }

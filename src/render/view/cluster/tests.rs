@@ -4,7 +4,6 @@ use super::*;
 use crate::drawing::Colour;
 use crate::drawing::colours::{self, Owners};
 use crate::geometry::Rect;
-use crate::layout::formation::card;
 use crate::text::words;
 use crate::timeline::Timeline;
 use crate::timeline::lane::{Period, Periods, RESTARTED};
@@ -180,7 +179,7 @@ fn texts(item: &Item, name: Option<&str>) -> Vec<(String, Rect)> {
 /// The labels of messages at a moment, after checking that none covers a node, a node's text or another label.
 fn clear_labels(sim: &dyn Sim, scene: &Scene) -> Vec<String> {
     let layout = scene.layout;
-    let mut taken: Vec<Rect> = layout.drawn.iter().map(|id| card(layout, *id)).collect();
+    let mut taken: Vec<Rect> = layout.drawn.iter().map(|id| layout.card(*id)).collect();
     taken.extend(scene.nodes().iter().flat_map(|item| texts(item, None)).map(|(_, area)| area));
 
     let labels = texts(
@@ -244,7 +243,7 @@ fn card_defects(scene: &Scene, id: NodeId) -> Vec<String> {
                     layer.name == "called" && text.text != scene.frame.labels.of(id),
                     "is not its label",
                 ),
-                (layer.name != "mark" && !card(scene.layout, id).covers(area), "leaves its card"),
+                (layer.name != "mark" && !scene.layout.card(id).covers(area), "leaves its card"),
                 (taken.iter().any(|other| area.overlaps(*other)), "covers a text"),
             ];
             let failed = checks.iter().filter(|(has_failed, _)| *has_failed);

@@ -2,17 +2,10 @@
 
 use std::f64::consts::{FRAC_PI_2, TAU};
 
-use super::Layout;
 use crate::geometry::{Point, Rect, clamp, point, polar};
-use kernel::ids::NodeId;
 
 pub(crate) use super::measures::TIMER_GAP;
 pub use super::measures::{Measures, NodeShape};
-
-/// The card of a node on the stage.
-pub fn card(layout: &Layout, node: NodeId) -> Rect {
-    layout.measures.footprint(layout.at(node), layout.build(node))
-}
 
 /// The rings that some servers and their clients can form, each with a cost for how odd it looks. The centres of the
 /// servers come first.

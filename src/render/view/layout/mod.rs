@@ -21,7 +21,7 @@ use super::geometry::{Point, Rect};
 use formation::{Measures, NodeShape};
 use kernel::ids::NodeId;
 use node_group::NodeGroup;
-use partition_line::PartitionLine;
+use partition_line::{LABEL, PartitionLine};
 use pattern::adjacency::Adjacency;
 use pattern::declare::Info;
 use pattern::labels::Labels;
@@ -143,9 +143,9 @@ impl Layout {
         layout
     }
 
-    /// The centres of the labels of the partition lines. Only the first has one, because all heal together.
-    pub fn fault_labels(&self) -> Vec<Point> {
-        self.faults.iter().take(1).map(|fault| fault.label_at).collect()
+    /// The area of the label of the partition lines. Only the first has one, because all heal together.
+    pub fn fault_label(&self) -> Option<Rect> {
+        self.faults.first().map(|fault| Rect::around(fault.label_at, LABEL.0, LABEL.1))
     }
 
     /// The nodes that are dragged.

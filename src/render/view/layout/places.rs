@@ -3,7 +3,7 @@
 //! Nodes move for two reasons only. A dropped one yields to the edge of the stage and to other cards, which are
 //! elsewhere on another screen. And two nodes of a role swap places if a side would otherwise be cut in two.
 
-use super::partition_line::{self, LABEL, nearest_free};
+use super::partition_line::{self, nearest_free};
 use super::territory::{Claim, Territories};
 use super::{DragTarget, Island, Layout, SIDES_MAX, sides};
 use crate::drawing::Font;
@@ -116,7 +116,7 @@ pub(crate) fn side_tags(layout: &Layout) -> Vec<(Rect, String)> {
     let bodies = bodies(layout);
     let is_scattered = territories(layout, &bodies).pieces > layout.groups.len();
     let mut taken: Vec<Rect> = bodies.iter().map(|body| body.area).collect();
-    taken.extend(layout.fault_labels().iter().map(|at| Rect::around(*at, LABEL.0, LABEL.1)));
+    taken.extend(layout.fault_label());
 
     let mut tags = Vec::new();
     for Body { area, side, .. } in bodies {

@@ -72,7 +72,7 @@ fn hidden(layout: &Layout) -> Vec<String> {
         let same =
             |it: &NodeId| node_group.is_some_and(|node_group| node_group.members.contains(it));
         for other in drawn.iter().filter(|it| **it != a && **it != b && !same(it)) {
-            if formation::card(layout, *other).meets(end(a), end(b)) {
+            if layout.card(*other).meets(end(a), end(b)) {
                 list.push(format!("{}–{} behind {}", a.0, b.0, other.0));
             }
         }

@@ -7,8 +7,7 @@ use std::borrow::Cow;
 
 use crate::geometry::{Point, Rect, clamp, crossing, nearest_on, point};
 use crate::layout::Layout;
-use crate::layout::formation::{TIMER_GAP, card};
-use crate::layout::partition_line::LABEL;
+use crate::layout::formation::TIMER_GAP;
 use crate::stage::impairments::ImpairmentKind;
 use kernel::ids::NodeId;
 
@@ -75,7 +74,7 @@ pub fn place<'a>(
         let bubble = match node {
             None => things.best(layout, words, None, |room| things.above(layout, room, &bubbles)),
             Some(id) => {
-                let foot = things.foot(layout, id);
+                let foot = Some(layout.card(id));
                 let pointing = things
                     .best(layout, words, foot, |room| things.beside(layout, id, room, &bubbles));
                 let stem = things.stem(layout, id, pointing.room);
@@ -117,13 +116,9 @@ impl Obstacles {
         let stage =
             Rect { left: 4.0, top: 20.0, right: layout.size.0 - 4.0, bottom: layout.size.1 - 4.0 };
         Obstacles {
-            nodes: layout.drawn.iter().map(|id| (*id, card(layout, *id))).collect(),
+            nodes: layout.drawn.iter().map(|id| (*id, layout.card(*id))).collect(),
             signs: layout.drawn.iter().flat_map(|id| signs(layout, *id)).collect(),
-            labels: layout
-                .fault_labels()
-                .into_iter()
-                .map(|at| Rect::around(at, LABEL.0, LABEL.1))
-                .collect(),
+            labels: Vec::from_iter(layout.fault_label()),
             node_groups: layout.node_groups.iter().map(|node_group| node_group.area).collect(),
             stage,
         }
@@ -164,15 +159,10 @@ impl Obstacles {
         )
     }
 
-    /// The bounding box of everything at a node.
-    fn foot(&self, layout: &Layout, id: NodeId) -> Option<Rect> {
-        Some(layout.measures.footprint(layout.at(id), layout.build(id)))
-    }
-
     /// The line from a bubble to its node.
     fn stem(&self, layout: &Layout, id: NodeId, room: Rect) -> (Point, Point) {
         let from = room.clamp(layout.at(id));
-        (from, card(layout, id).grown(TIMER_GAP).exit(layout.at(id), from))
+        (from, layout.card(id).grown(TIMER_GAP).exit(layout.at(id), from))
     }
 
     /// The cost of a bubble with a line to its node.
@@ -234,7 +224,7 @@ impl Obstacles {
 fn signs(layout: &Layout, id: NodeId) -> [Rect; 3] {
     let (at, build, measures) = (layout.at(id), layout.build(id), layout.measures);
     let label = |kind| measures.mark(build, kind, USUAL).moved(at);
-    let card = card(layout, id);
+    let card = layout.card(id);
     let sign = point(card.right, card.top);
     [Rect::around(sign, SIGN, SIGN), label(ImpairmentKind::Clock), label(ImpairmentKind::Slow)]
 }

@@ -6,7 +6,6 @@
 use crate::drawing::{Colour, Font, Text};
 use crate::geometry::{Point, Rect, point};
 use crate::layout::Layout;
-use crate::layout::partition_line::LABEL;
 use crate::shape::Anchor;
 use kernel::ids::NodeId;
 
@@ -116,7 +115,7 @@ pub fn arrange(layout: &Layout, captions: &[Caption], reserved: &[Rect]) -> Vec<
     taken.extend_from_slice(reserved);
     let stretches = layout.faults.iter().flat_map(|line| line.points.windows(2));
     taken.extend(stretches.map(|ends| Rect::spanned(ends[0], ends[1]).grown(1.0)));
-    taken.extend(layout.fault_labels().iter().map(|at| Rect::around(*at, LABEL.0, LABEL.1)));
+    taken.extend(layout.fault_label());
     taken.extend(captions.iter().map(|caption| Rect::around(caption.at, 2.0 * GLYPH, 2.0 * GLYPH)));
 
     let mut places = vec![None; captions.len()];

@@ -7,7 +7,7 @@ use super::gesture::Grip;
 use super::plan::Plan;
 use super::route::along;
 use super::scene::{Item, Subject};
-use crate::drawing::Element;
+use crate::drawing::{Element, Text};
 use crate::figure::sequence::number;
 use crate::geometry::{Point, Rect, point};
 
@@ -23,11 +23,8 @@ pub fn draw(plan: &Plan, sequence: &Sequence, until: Time, items: &[Item]) -> It
         .iter()
         .filter(|item| matches!(item.subject, Subject::Grip(Grip::Card(_)) | Subject::Replica(_)));
     let mut taken = Vec::from_iter(cards.map(|item| item.area));
-    let texts = items.iter().flat_map(|item| &item.elements).filter_map(|element| match element {
-        Element::Text(text) => Some(text.area()),
-        Element::Path(_) => None,
-    });
-    let texts = Vec::from_iter(texts);
+    let texts = items.iter().flat_map(|item| &item.elements).filter_map(Element::as_text);
+    let texts = Vec::from_iter(texts.map(Text::area));
     let drawn = |index: &usize| items.iter().any(|item| item.subject == Subject::Route(*index));
 
     let mut elements = Vec::new();

@@ -1,7 +1,7 @@
 //! What a review puts on a diagram: the numbers of its findings, its bottleneck and its open questions.
 
 use super::details::Assumption;
-use crate::drawing::{Colour, Element, Font, Path};
+use crate::drawing::{Colour, Element, Font, Path, Text};
 use crate::geometry::{Point, Rect, point};
 
 /// The height of the label of an assumption or of a bottleneck.
@@ -102,10 +102,6 @@ pub(super) fn diamond(at: Point) -> [Element; 2] {
 
 /// About the areas of some badges, each of which is a text on a plate.
 pub(super) fn plates(badges: &[Element]) -> impl Iterator<Item = Rect> {
-    badges.iter().filter_map(|element| match element {
-        Element::Text(text) => {
-            Some(Rect::around(text.area().centre(), text.area().width() + 14.0, 19.0))
-        }
-        Element::Path(_) => None,
-    })
+    let areas = badges.iter().filter_map(Element::as_text).map(Text::area);
+    areas.map(|area| Rect::around(area.centre(), area.width() + 14.0, 19.0))
 }

@@ -167,13 +167,9 @@ fn miscoloured_nodes(sim: &dyn Sim, figure: &Figure, scene: &Scene) -> Vec<Strin
 
 fn texts(item: &Item, name: Option<&str>) -> Vec<(String, Rect)> {
     let layers = item.layers.iter().filter(|layer| name.is_none_or(|name| layer.name == name));
-    let texts = layers.flat_map(|layer| &layer.elements).filter_map(|element| match element {
-        Element::Text(text) if !text.text.is_empty() => {
-            Some((text.text.clone(), text.area().moved(item.at)))
-        }
-        _ => None,
-    });
-    texts.collect()
+    let texts = layers.flat_map(|layer| &layer.elements).filter_map(Element::as_text);
+    let written = texts.filter(|text| !text.text.is_empty());
+    written.map(|text| (text.text.clone(), text.area().moved(item.at))).collect()
 }
 
 /// The labels of messages at a moment, after checking that none covers a node, a node's text or another label.

@@ -37,10 +37,7 @@ fn picture(sim: &dyn Sim, role: u8, room: (f64, f64)) -> MachinePicture {
 }
 
 fn texts(item: &Item) -> impl Iterator<Item = &str> {
-    item.elements.iter().filter_map(|element| match element {
-        Element::Text(text) => Some(text.text.as_str()),
-        Element::Path(_) => None,
-    })
+    item.elements.iter().filter_map(Element::as_text).map(|text| text.text.as_str())
 }
 
 /// The first state or label that lies on another, or that an arrow runs through.

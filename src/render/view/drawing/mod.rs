@@ -277,6 +277,16 @@ impl Text {
     }
 }
 
+impl Element {
+    /// Its text, unless it is a path.
+    pub fn as_text(&self) -> Option<&Text> {
+        match self {
+            Element::Text(text) => Some(text),
+            Element::Path(_) => None,
+        }
+    }
+}
+
 impl From<Path> for Element {
     fn from(path: Path) -> Element {
         Element::Path(path)

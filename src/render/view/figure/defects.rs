@@ -38,10 +38,8 @@ pub(crate) fn among(elements: &[Element], size: (f64, f64)) -> Option<String> {
 
 /// The first text that was cut to fit.
 pub fn first_cut(items: &[Item]) -> Option<&str> {
-    items.iter().flat_map(|it| &it.elements).find_map(|element| match element {
-        Element::Text(it) if it.text.contains('…') && it.text != "…" => Some(it.text.as_str()),
-        Element::Text(_) | Element::Path(_) => None,
-    })
+    let texts = items.iter().flat_map(|it| &it.elements).filter_map(Element::as_text);
+    texts.map(|text| text.text.as_str()).find(|text| text.contains('…') && *text != "…")
 }
 
 #[cfg(test)]

@@ -513,12 +513,8 @@ impl<'a> Plot<'a> {
 
 /// The areas of the texts that are drawn so far, from the top.
 fn texts(canvas: &Canvas) -> Vec<Rect> {
-    let area = |element: &Element| match element {
-        Element::Text(it) => Some(it.area().grown(2.0)),
-        Element::Path(_) => None,
-    };
-    let mut areas: Vec<Rect> =
-        canvas.items.iter().flat_map(|it| &it.elements).filter_map(area).collect();
+    let texts = canvas.items.iter().flat_map(|it| &it.elements).filter_map(Element::as_text);
+    let mut areas: Vec<Rect> = texts.map(|text| text.area().grown(2.0)).collect();
     by_key(&mut areas, |it| rank(it.top));
     areas
 }

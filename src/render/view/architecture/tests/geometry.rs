@@ -43,9 +43,7 @@ fn items(diagram: &Diagram) -> Vec<Item> {
 
 fn texts(items: &[Item]) -> Vec<&Text> {
     let elements = items.iter().flat_map(|item| &item.elements);
-    elements
-        .filter_map(|element| if let Element::Text(text) = element { Some(text) } else { None })
-        .collect()
+    elements.filter_map(Element::as_text).collect()
 }
 
 #[test]

@@ -67,9 +67,6 @@ impl Diagram {
 
 /// All that is written on an item, with bars between its texts.
 fn written(item: &Item) -> String {
-    let texts = item.elements.iter().filter_map(|element| match element {
-        Element::Text(text) => Some(&*text.text),
-        Element::Path(_) => None,
-    });
+    let texts = item.elements.iter().filter_map(Element::as_text).map(|text| &*text.text);
     texts.collect::<Vec<_>>().join("|")
 }

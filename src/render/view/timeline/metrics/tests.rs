@@ -141,21 +141,13 @@ fn texts_never_overlap_and_curves_stay_in_their_area() {
                     draw::readings(&metrics, &metrics.values(&samples, to)),
                 ]
                 .concat();
-                let extent = |element: &Element| match element {
-                    Element::Text(text) if !text.text.is_empty() => Some(text.area()),
-                    _ => None,
-                };
-                let boxes: Vec<Rect> = texts.iter().filter_map(extent).collect();
+                let written = texts.iter().filter_map(Element::as_text);
+                let boxes =
+                    Vec::from_iter(written.filter(|it| !it.text.is_empty()).map(|it| it.area()));
                 assert!(boxes.len() >= 3 * metrics.charts.len(), "{texts:?}");
                 for (index, a) in boxes.iter().enumerate() {
-                    let meets = |b: &&Rect| {
-                        a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom
-                    };
-                    assert_eq!(
-                        boxes[..index].iter().find(meets),
-                        None,
-                        "{a:?} at {width} in {texts:?}"
-                    );
+                    let covered = boxes[..index].iter().find(|b| a.overlaps(**b));
+                    assert_eq!(covered, None, "{a:?} at {width} in {texts:?}");
                     assert!(a.left >= 0.0 && a.right <= width && a.bottom <= height + 1.0, "{a:?}");
                 }
                 let Element::Path(curve) = &draw::curves(&metrics)[1] else { panic!("a curve") };

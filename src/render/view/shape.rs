@@ -1,41 +1,13 @@
-//! The basic shapes of all pictures. The page and SVG documents draw them in the same way.
+//! The boxes and texts that widgets and node groups are made of.
 //!
-//! A shape has a meaning, its [`Ink`], which decides its colours. The width of a text depends on its font, so it is estimated from the characters, with
-//! some reserve.
+//! The width of a text depends on its font, so it is estimated from the characters, with some reserve.
 
+use super::drawing::{Colour, Element, Font, Path, colours};
 use super::geometry::{Point, Rect, point};
 use pattern::declare::Tone;
 
 /// The smallest font size of any text on the stage. What has no space at this size is omitted.
 pub const LETTERS: f64 = 12.0;
-
-/// A shape.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Shape {
-    /// A box with round corners of this radius.
-    Box(Rect, f64, Ink),
-    /// A short text.
-    Text(Text),
-    /// A line or an area, as SVG path data.
-    Path(String, Ink),
-    /// A circle with this radius.
-    Dot(Point, f64, Ink),
-}
-
-/// A short text with its position.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Text {
-    /// The position on the baseline.
-    pub at: Point,
-    /// Which part of the text is at this position.
-    pub anchor: Anchor,
-    /// The font size.
-    pub size: f64,
-    /// The meaning.
-    pub ink: Ink,
-    /// The characters.
-    pub text: String,
-}
 
 /// The part of a text that is at its position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,23 +20,9 @@ pub enum Anchor {
     End,
 }
 
-/// What a shape means.
+/// What a text means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ink {
-    /// A box with a final value.
-    Settled(Tone),
-    /// A box with a preliminary value: dashed and not filled.
-    Open(Tone),
-    /// The background of a table, or an empty place.
-    Frame,
-    /// A level or an amount.
-    Level(Tone),
-    /// A thin separator.
-    Rule,
-    /// A thick line.
-    Band(Tone),
-    /// A thin line.
-    Line(Tone),
     /// A value, in a monospaced font.
     Value,
     /// A value with a tone.
@@ -76,16 +34,12 @@ pub enum Ink {
 }
 
 impl Ink {
-    /// Its tone, if it has one.
-    pub fn tone(self) -> Option<Tone> {
+    fn colour(self) -> Colour {
         match self {
-            Ink::Settled(tone)
-            | Ink::Open(tone)
-            | Ink::Level(tone)
-            | Ink::Band(tone)
-            | Ink::Line(tone)
-            | Ink::Toned(tone) => Some(tone),
-            Ink::Frame | Ink::Rule | Ink::Value | Ink::Label | Ink::Wrong => None,
+            Ink::Value => Colour::Ink,
+            Ink::Toned(tone) => colours::tone(tone),
+            Ink::Label => Colour::Quiet,
+            Ink::Wrong => Colour::Fault,
         }
     }
 
@@ -93,6 +47,22 @@ impl Ink {
     fn letter(self) -> f64 {
         if self == Ink::Label { 0.58 } else { 0.62 }
     }
+}
+
+/// The background of a table, or an empty place.
+pub fn frame(area: Rect, corner: f64) -> Element {
+    Path::rounded(area, corner).filled(Colour::Card).stroked(Colour::Line, 1.0).into()
+}
+
+/// A box with a final value.
+pub fn settled(area: Rect, corner: f64, tone: Tone) -> Element {
+    let colour = colours::tone(tone);
+    Path::rounded(area, corner).tinted(colour).stroked(colour, 1.2).into()
+}
+
+/// A dot that stands out from what lies behind it.
+pub fn dot(at: Point, radius: f64, tone: Tone) -> Element {
+    Path::circle(at, radius).filled(colours::tone(tone)).stroked(Colour::Card, 1.0).into()
 }
 
 /// An upper limit for the width of a text, except for letters that few languages have.
@@ -121,33 +91,29 @@ pub fn line(
     anchor: Anchor,
     size: f64,
     ink: Ink,
-) -> Option<Shape> {
+) -> Option<Element> {
     let x = match anchor {
         Anchor::Start => left,
         Anchor::Middle => (left + right) / 2.0,
         Anchor::End => right,
     };
     let text = cut(text, right - left, size, ink);
-    (!text.is_empty()).then(|| Shape::Text(Text { at: point(x, foot), anchor, size, ink, text }))
+    let font = Font { size, is_bold: ink == Ink::Wrong, is_mono: ink != Ink::Label };
+    (!text.is_empty())
+        .then(|| font.write(&text, point(x, foot), ink.colour()).anchored(anchor).into())
 }
 
-/// The bounding box of a shape; `None` for paths.
-pub fn extent(shape: &Shape) -> Option<Rect> {
-    match shape {
-        Shape::Box(area, ..) => Some(*area),
-        Shape::Dot(at, radius, _) => Some(Rect::around(*at, 2.0 * radius, 2.0 * radius)),
-        Shape::Text(words) => {
-            let wide = width(&words.text, words.size, words.ink);
-            let left = match words.anchor {
-                Anchor::Start => words.at.x,
-                Anchor::Middle => words.at.x - wide / 2.0,
-                Anchor::End => words.at.x - wide,
-            };
-            let (top, bottom) = (words.at.y - 0.76 * words.size, words.at.y + 0.2 * words.size);
-            Some(Rect { left, top, right: left + wide, bottom })
-        }
-        Shape::Path(..) => None,
-    }
+/// The bounding box of a text by the estimate of [`width`].
+#[cfg(test)]
+pub(crate) fn extent(text: &super::drawing::Text) -> Rect {
+    let size = text.font.size;
+    let wide = width(&text.text, size, if text.font.is_mono { Ink::Value } else { Ink::Label });
+    let left = match text.anchor {
+        Anchor::Start => text.at.x,
+        Anchor::Middle => text.at.x - wide / 2.0,
+        Anchor::End => text.at.x - wide,
+    };
+    Rect { left, top: text.at.y - 0.76 * size, right: left + wide, bottom: text.at.y + 0.2 * size }
 }
 
 #[cfg(test)]
@@ -169,7 +135,9 @@ mod tests {
         for anchor in [Anchor::Start, Anchor::Middle, Anchor::End] {
             for text in ["a", "somewhat longer than there is room"] {
                 let shape = line(text, (10.0, 60.0), 20.0, anchor, 9.0, Ink::Value);
-                let Some(area) = shape.as_ref().and_then(extent) else { continue };
+                let Some(area) = shape.as_ref().and_then(Element::as_text).map(extent) else {
+                    continue;
+                };
                 assert!(area.left >= 9.99 && area.right <= 60.01, "{anchor:?} {text}: {area:?}");
             }
         }

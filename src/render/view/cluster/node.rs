@@ -3,7 +3,7 @@
 
 use super::{Item, Layer, Scene, Subject, state};
 use crate::drawing::colours::{Look, Owners, PastFault};
-use crate::drawing::{Colour, Element, Font, Path, shapes};
+use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Point, Rect, point};
 use crate::layout::formation::{Measures, NodeShape, TIMER_GAP};
 use crate::layout::{Layout, node_group};
@@ -275,5 +275,5 @@ fn write(text: &str, font: Font, line: Rect, colour: Colour) -> Element {
 }
 
 fn layer(piece: Piece) -> Layer {
-    Layer { tooltip: piece.title, ..Layer::new(piece.class, shapes::elements(&piece.shapes)) }
+    Layer { tooltip: piece.title, ..Layer::new(piece.class, piece.elements) }
 }

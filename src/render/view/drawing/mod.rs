@@ -2,7 +2,6 @@
 //! document takes them from its palette.
 
 pub mod colours;
-pub mod shapes;
 pub mod svg;
 
 use crate::geometry::{Point, Rect, point};

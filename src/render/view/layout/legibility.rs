@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use crate::geometry::{Rect, point};
 use crate::layout::node_group::{self, Count};
 use crate::layout::{DragTarget, Layout};
-use crate::shape::Shape;
 use crate::stage::gesture::{DropEffect, drop, move_sideways};
 use crate::text::words;
 use kernel::action::Action;
@@ -77,9 +76,9 @@ fn illegible(layout: &Layout, info: &Info) -> Option<String> {
         let role = &info.roles[usize::from(group.role)];
         let count = |state| Count { status: Status::Up, state, count: group.members.len() };
         let counts: Vec<Count> = (0..role.diagram.states.len() as u8).map(count).collect();
-        let mut shapes =
-            node_group::pieces(group, role, &counts).into_iter().flat_map(|it| it.shapes);
-        let is_cut = shapes.any(|it| matches!(it, Shape::Text(it) if it.text.ends_with('…')));
+        let mut elements =
+            node_group::pieces(group, role, &counts).into_iter().flat_map(|it| it.elements);
+        let is_cut = elements.any(|it| it.as_text().is_some_and(|it| it.text.ends_with('…')));
         (is_cut || !stage.covers(group.area))
             .then(|| format!("the box of each {} is cut", role.name))
     })

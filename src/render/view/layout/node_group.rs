@@ -7,8 +7,9 @@
 
 use super::formation::{Measures, NodeShape};
 use crate::cluster::state;
+use crate::drawing::{Path, colours};
 use crate::geometry::{Point, Rect, point};
-use crate::shape::{Anchor, Ink, LETTERS, Shape, line};
+use crate::shape::{Anchor, Ink, LETTERS, dot, frame, line};
 use crate::text;
 use crate::widgets::Piece;
 use kernel::host::Status;
@@ -253,11 +254,8 @@ impl NodeGroup {
 /// Draws a box with its counts. All boxes of a role use the same scale.
 pub fn pieces(node_group: &NodeGroup, role: &Role, counts: &[Count]) -> Vec<Piece> {
     let (area, scale) = (node_group.area, node_group.scale);
-    let frame = Piece {
-        class: "crowd-box",
-        title: String::new(),
-        shapes: vec![Shape::Box(area, 9.0, Ink::Frame)],
-    };
+    let ground =
+        Piece { class: "crowd-box", title: String::new(), elements: vec![frame(area, 9.0)] };
     let edges = (area.left + 10.0 * scale, area.right - 8.0 * scale);
     let (foot, size) = (area.top + 17.0 * scale, SIZES.1 * scale);
     let words = title(role, node_group.members.len());
@@ -265,36 +263,36 @@ pub fn pieces(node_group: &NodeGroup, role: &Role, counts: &[Count]) -> Vec<Piec
     let representative = Piece {
         class: "title",
         title: String::new(),
-        shapes: representative.into_iter().collect(),
+        elements: representative.into_iter().collect(),
     };
     let lines = counts.iter().enumerate().map(|(at, count)| {
-        let mut shapes = Vec::with_capacity(4);
+        let mut elements = Vec::with_capacity(4);
         let (name, tone) = name_of(role, count);
         let middle = node_group.line_at(at);
         let (foot, size) = (middle.y + 3.9 * scale, SIZES.0 * scale);
-        let dot = point(middle.x + 15.0 * scale, middle.y);
-        shapes.push(Shape::Dot(dot, 4.0 * scale, Ink::Settled(tone)));
+        elements.push(dot(point(middle.x + 15.0 * scale, middle.y), 4.0 * scale, tone));
         let number = group_digits(count.count);
         let taken = number.len() as f64 * LETTER;
         let most = area.right - (12.0 + taken) * scale;
         let names =
             (area.left + 24.0 * scale, node_group.bar(role).map_or(most, |bar| bar.0 - 4.0));
-        shapes.extend(line(&name, names, foot, Anchor::Start, size, Ink::Label));
+        elements.extend(line(&name, names, foot, Anchor::Start, size, Ink::Label));
         let numbers = (area.left, area.right - 9.0 * scale);
-        shapes.extend(line(&number, numbers, foot, Anchor::End, size, Ink::Value));
+        elements.extend(line(&number, numbers, foot, Anchor::End, size, Ink::Value));
         if let Some((left, right)) = node_group.bar(role) {
             let share = count.count as f64 / node_group.members.len().max(1) as f64;
             let (top, bottom) = (middle.y - 3.5 * scale, middle.y + 3.5 * scale);
             let whole = Rect { left, top, right, bottom };
-            shapes.push(Shape::Box(whole, 2.0, Ink::Frame));
+            elements.push(frame(whole, 2.0));
             if count.count > 0 {
                 let right = (left + share * (right - left)).max(left + 1.5);
-                shapes.push(Shape::Box(Rect { right, ..whole }, 2.0, Ink::Level(tone)));
+                let level = Path::rounded(Rect { right, ..whole }, 2.0).tinted(colours::tone(tone));
+                elements.push(level.stroked(colours::tone(tone), 1.0).into());
             }
         }
-        Piece { class: "count", title: format!("{number} {name}"), shapes }
+        Piece { class: "count", title: format!("{number} {name}"), elements }
     });
-    [frame, representative].into_iter().chain(lines).collect()
+    [ground, representative].into_iter().chain(lines).collect()
 }
 
 /// Describes a node group for screen readers.

@@ -12,6 +12,6 @@ pub fn words(bucket: &BucketView) -> String {
 /// The level as a bar, with a text in it.
 pub fn draw(bucket: &BucketView, room: Rect, size: f64, out: &mut Vec<Piece>) {
     let share = bucket.level as f64 / bucket.capacity.max(1) as f64;
-    let shapes = gauge(bucket.name, &bucket.text, (share, bucket.tone), room, size);
-    out.push(Piece { class: "bucket", title: words(bucket), shapes });
+    let elements = gauge(bucket.name, &bucket.text, (share, bucket.tone), room, size);
+    out.push(Piece { class: "bucket", title: words(bucket), elements });
 }

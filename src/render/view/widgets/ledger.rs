@@ -2,7 +2,7 @@
 
 use super::{LINE, Piece, head};
 use crate::geometry::Rect;
-use crate::shape::{Anchor, Ink, Shape, cut, line, width};
+use crate::shape::{Anchor, Ink, cut, frame, line, width};
 use kernel::prose;
 use pattern::declare::Tone;
 use pattern::widget::{LedgerEntry, LedgerView};
@@ -28,16 +28,16 @@ pub fn draw(ledger: &LedgerView, room: Rect, size: f64, out: &mut Vec<Piece>) {
     };
     let top = Rect { bottom: room.top + pitch, ..room };
     let bottom = room.top + pitch * (shown + 1) as f64;
-    let frame = Rect { bottom: bottom.min(room.bottom), ..room };
-    let mut shapes = vec![Shape::Box(frame, 3.0, Ink::Frame)];
+    let ground = Rect { bottom: bottom.min(room.bottom), ..room };
+    let mut elements = vec![frame(ground, 3.0)];
     let inside = Rect {
         left: room.left + 2.0,
         top: room.top + 1.5,
         right: room.right - 2.0,
         bottom: room.top + 1.5 + 2.0 * size,
     };
-    head(&name, (&format!("{mark}{}", ledger.balance), ink), inside, size, &mut shapes);
-    out.push(Piece { class: "ledger", title: words(ledger), shapes });
+    head(&name, (&format!("{mark}{}", ledger.balance), ink), inside, size, &mut elements);
+    out.push(Piece { class: "ledger", title: words(ledger), elements });
     let newest = &ledger.entries[ledger.entries.len() - shown..];
     let mut foot = top.bottom + 0.66 * pitch;
     for entry in newest {
@@ -53,7 +53,7 @@ fn piece(entry: &LedgerEntry, (left, right): (f64, f64), foot: f64, size: f64) -
     Piece {
         class: "entry",
         title: format!("{}: {}", entry.what, entry.amount),
-        shapes: [
+        elements: [
             line(&entry.what, (left, right - taken), foot, Anchor::Start, size, Ink::Label),
             line(&amount, (left, right), foot, Anchor::End, size, ink),
         ]

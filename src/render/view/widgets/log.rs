@@ -1,8 +1,9 @@
 //! Draws the end of a log: each entry is a cell, dashed until it is committed.
 
 use super::{Piece, boxed, gauge};
+use crate::drawing::{Colour, Path};
 use crate::geometry::Rect;
-use crate::shape::{Ink, width};
+use crate::shape::{Ink, settled, width};
 use kernel::prose;
 use pattern::declare::Tone;
 use pattern::widget::{LogCell, LogView};
@@ -30,7 +31,7 @@ pub fn draw(log: &LogView, room: Rect, (pitch, size): (f64, f64), out: &mut Vec<
         return out.push(Piece {
             class: "log",
             title: words(log),
-            shapes: gauge("log", text, (0.0, Tone::Quiet), room, size),
+            elements: gauge("log", text, (0.0, Tone::Quiet), room, size),
         });
     }
 
@@ -48,10 +49,13 @@ pub fn draw(log: &LogView, room: Rect, (pitch, size): (f64, f64), out: &mut Vec<
 }
 
 fn cell(cell: &LogCell, index: u64, area: Rect, size: f64) -> Piece {
-    let (class, state, ink) = match cell.committed {
-        true => ("cell committed", "committed", Ink::Settled(Tone::Leading)),
-        false => ("cell pending", "pending", Ink::Open(Tone::Leading)),
+    let (class, state, plate) = match cell.committed {
+        true => ("cell committed", "committed", settled(area, 3.0, Tone::Leading)),
+        false => {
+            let open = Path::rounded(area, 3.0).filled(Colour::Card).stroked(Colour::Busy, 1.2);
+            ("cell pending", "pending", open.dashed(Some("3 2")).into())
+        }
     };
     let title = format!("Entry {index}: {} ({state})", cell.full);
-    Piece { class, title, shapes: boxed(&cell.text, area, size, ink) }
+    Piece { class, title, elements: boxed(&cell.text, area, size, plate) }
 }

@@ -1,4 +1,4 @@
-//! Draws widgets as shapes: logs, queues, buckets, pools, tables, rings and ledgers, with one file
+//! Draws widgets: logs, queues, buckets, pools, tables, rings and ledgers, with one file
 //! for each.
 //!
 //! A widget that does not fit shows its most important part, and how much is hidden. No text leaves
@@ -13,14 +13,14 @@ mod queue;
 mod ring;
 mod table;
 
-use super::drawing::Path;
+use super::drawing::{Element, Path, colours};
 use super::geometry::Rect;
 use super::layout::formation::Measures;
-use super::shape::{Anchor, Ink, Shape, cut, line, width};
+use super::shape::{Anchor, Ink, cut, frame, line, settled, width};
 use pattern::declare::Tone;
 use pattern::widget::{Cell, Widget};
 
-/// Shapes that belong together, with a tooltip.
+/// Elements that belong together, with a tooltip.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Piece {
     /// Its class on the page.
@@ -28,7 +28,7 @@ pub struct Piece {
     /// The tooltip.
     pub title: String,
     /// What is drawn.
-    pub shapes: Vec<Shape>,
+    pub elements: Vec<Element>,
 }
 
 /// The minimum height of a widget, in font sizes.
@@ -109,14 +109,20 @@ fn lines(widget: &Widget) -> Option<f64> {
 
 /// A line with a name and, on the right, a number. If there is not enough space, the name is
 /// shortened.
-fn head(name: &str, (number, ink): (&str, Ink), room: Rect, size: f64, shapes: &mut Vec<Shape>) {
+fn head(
+    name: &str,
+    (number, ink): (&str, Ink),
+    room: Rect,
+    size: f64,
+    elements: &mut Vec<Element>,
+) {
     let foot = room.top + 0.8 * size;
     let number = cut(number, room.width() - 2.0, size, ink);
     let taken = if number.is_empty() { 0.0 } else { width(&number, size, ink) + 4.0 };
     let (left, right) = (room.left + 1.0, room.right - 1.0);
-    shapes.extend(line(name, (left, right - taken), foot, Anchor::Start, size, Ink::Label));
+    elements.extend(line(name, (left, right - taken), foot, Anchor::Start, size, Ink::Label));
     if !number.is_empty() {
-        shapes.extend(line(&number, (left, right), foot, Anchor::End, size, ink));
+        elements.extend(line(&number, (left, right), foot, Anchor::End, size, ink));
     }
 }
 
@@ -144,8 +150,8 @@ fn row(cells: &[Cell], hidden: u32, room: Rect, (pitch, size): (f64, f64), out: 
     };
     for (at, cell) in cells[..shown].iter().enumerate() {
         let area = slot(at);
-        let shapes = boxed(&cell.text, area, size, Ink::Settled(cell.tone));
-        out.push(Piece { class: "box-cell", title: cell.full.clone(), shapes });
+        let elements = boxed(&cell.text, area, size, settled(area, 3.0, cell.tone));
+        out.push(Piece { class: "box-cell", title: cell.full.clone(), elements });
     }
     let rest = all - shown as u32;
     if rest > 0 {
@@ -154,19 +160,25 @@ fn row(cells: &[Cell], hidden: u32, room: Rect, (pitch, size): (f64, f64), out: 
         out.push(Piece {
             class: "more",
             title: format!("{rest} more"),
-            shapes: text.into_iter().collect(),
+            elements: text.into_iter().collect(),
         });
     }
 }
 
 /// A bar that is filled to a share, with a text in it.
-fn gauge(name: &str, text: &str, (share, tone): (f64, Tone), room: Rect, size: f64) -> Vec<Shape> {
-    let frame = Rect { left: room.left + 1.0, right: room.right - 1.0, ..room };
-    let mut shapes = vec![Shape::Box(frame, 3.0, Ink::Frame)];
+fn gauge(
+    name: &str,
+    text: &str,
+    (share, tone): (f64, Tone),
+    room: Rect,
+    size: f64,
+) -> Vec<Element> {
+    let bar = Rect { left: room.left + 1.0, right: room.right - 1.0, ..room };
+    let mut elements = vec![frame(bar, 3.0)];
     if share > 0.0 {
         // It has no outline, which would cross the text.
-        let level = Rect { right: frame.left + share.min(1.0) * frame.width(), ..frame };
-        shapes.push(Shape::Path(Path::rounded(level, 3.0).data, Ink::Level(tone)));
+        let level = Rect { right: bar.left + share.min(1.0) * bar.width(), ..bar };
+        elements.push(Path::rounded(level, 3.0).tinted(colours::tone(tone)).into());
     }
 
     let ink = match tone {
@@ -177,22 +189,19 @@ fn gauge(name: &str, text: &str, (share, tone): (f64, Tone), room: Rect, size: f
     // The name is left out first, and then all but the level: the bar shows the share anyway.
     let named = format!("{name} {text}");
     let fitting =
-        [&named, text].into_iter().find(|text| width(text, size, ink) <= frame.width() - 2.0);
+        [&named, text].into_iter().find(|text| width(text, size, ink) <= bar.width() - 2.0);
     let text = fitting.or(text.split(' ').next()).unwrap_or_default();
-    shapes.extend(centred_text(text, frame, size, ink));
-    shapes
+    elements.extend(centred_text(text, bar, size, ink));
+    elements
 }
 
-/// A box with a text.
-fn boxed(text: &str, area: Rect, size: f64, ink: Ink) -> Vec<Shape> {
-    [Some(Shape::Box(area, 3.0, ink)), centred_text(text, area, size, Ink::Value)]
-        .into_iter()
-        .flatten()
-        .collect()
+/// A box and the text in its middle.
+fn boxed(text: &str, area: Rect, size: f64, plate: Element) -> Vec<Element> {
+    [plate].into_iter().chain(centred_text(text, area, size, Ink::Value)).collect()
 }
 
 /// A text centred in a box, if the box is high enough.
-fn centred_text(text: &str, area: Rect, size: f64, ink: Ink) -> Option<Shape> {
+fn centred_text(text: &str, area: Rect, size: f64, ink: Ink) -> Option<Element> {
     if area.height() < size {
         return None;
     }

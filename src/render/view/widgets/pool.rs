@@ -22,6 +22,6 @@ pub fn draw(pool: &PoolView, room: Rect, size: f64, out: &mut Vec<Piece>) {
         waiting => (format!("{}/{} +{waiting} wait", pool.busy, pool.size), Tone::Trying),
     };
     let share = f64::from(pool.busy) / f64::from(pool.size.max(1));
-    let shapes = gauge(pool.name, &text, (share, tone), room, size);
-    out.push(Piece { class: "pool", title: words(pool), shapes });
+    let elements = gauge(pool.name, &text, (share, tone), room, size);
+    out.push(Piece { class: "pool", title: words(pool), elements });
 }

@@ -27,6 +27,6 @@ pub fn draw(queue: &QueueView, room: Rect, cell: (f64, f64), out: &mut Vec<Piece
         None => (length.to_string(), 0.0),
     };
     let tone = if share >= 1.0 { Tone::Bad } else { Tone::Quiet };
-    let shapes = gauge(queue.name, &text, (share, tone), room, cell.1);
-    out.push(Piece { class: "queue", title: words(queue), shapes });
+    let elements = gauge(queue.name, &text, (share, tone), room, cell.1);
+    out.push(Piece { class: "queue", title: words(queue), elements });
 }

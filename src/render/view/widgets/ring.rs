@@ -4,8 +4,9 @@
 use std::f64::consts::TAU;
 
 use super::Piece;
+use crate::drawing::{Colour, Element, Path, colours};
 use crate::geometry::{Point, Rect, point, polar};
-use crate::shape::{Anchor, Ink, Shape, line, width};
+use crate::shape::{Anchor, Ink, dot, line, width};
 use crate::text::decimal::tenths;
 use kernel::prose;
 use pattern::declare::Tone;
@@ -26,30 +27,28 @@ pub fn words(ring: &RingView) -> String {
 pub fn draw(ring: &RingView, room: Rect, size: f64, out: &mut Vec<Piece>) {
     let centre = room.centre();
     let radius = room.width().min(room.height()) / 2.0 - 4.0;
-    let frame = Shape::Path(circle(centre, radius), Ink::Rule);
-    out.push(Piece { class: "ring-keys", title: words(ring), shapes: vec![frame] });
+    let frame = Path::new(circle(centre, radius)).stroked(Colour::Line, 1.0).into();
+    out.push(Piece { class: "ring-keys", title: words(ring), elements: vec![frame] });
     for arc in arcs(ring) {
         let title = ring.owners.get(usize::from(arc.owner)).cloned().unwrap_or_default();
-        let shapes = vec![Shape::Path(arc.path(centre, radius), Ink::Band(tone(arc.owner)))];
-        out.push(Piece { class: "arc", title, shapes });
+        let band = Path::new(arc.path(centre, radius)).stroked(colours::tone(tone(arc.owner)), 4.0);
+        out.push(Piece { class: "arc", title, elements: vec![band.into()] });
     }
-    let dots = ring.keys.iter().map(|key| {
-        let at = centre + polar(angle(key.at)) * radius;
-        Shape::Dot(at, 2.2, Ink::Settled(tone(key.owner)))
-    });
-    out.push(Piece { class: "keys", title: String::new(), shapes: dots.collect() });
+    let on_ring = |at: u32| centre + polar(angle(at)) * radius;
+    let dots = ring.keys.iter().map(|key| dot(on_ring(key.at), 2.2, tone(key.owner)));
+    out.push(Piece { class: "keys", title: String::new(), elements: dots.collect() });
     out.push(Piece {
         class: "owners",
         title: String::new(),
-        shapes: names(ring, centre, radius, size),
+        elements: names(ring, centre, radius, size),
     });
 }
 
 /// The name of each owner inside the ring, next to its largest arc. Names that would overlap are
 /// omitted.
-fn names(ring: &RingView, centre: Point, radius: f64, size: f64) -> Vec<Shape> {
+fn names(ring: &RingView, centre: Point, radius: f64, size: f64) -> Vec<Element> {
     let mut taken: Vec<Rect> = Vec::new();
-    let mut shapes = Vec::new();
+    let mut elements = Vec::new();
     for (owner, name) in (0u8..).zip(&ring.owners) {
         let own = arcs(ring).filter(|arc| arc.owner == owner);
         let Some(largest) = own.max_by(|a, b| a.share.total_cmp(&b.share)) else { continue };
@@ -64,9 +63,9 @@ fn names(ring: &RingView, centre: Point, radius: f64, size: f64) -> Vec<Shape> {
         let ink = Ink::Toned(tone(owner));
         let foot = at.y + 0.36 * size;
         let edges = (area.left - 0.1, area.right + 0.1);
-        shapes.extend(line(name, edges, foot, Anchor::Middle, size, ink));
+        elements.extend(line(name, edges, foot, Anchor::Middle, size, ink));
     }
-    shapes
+    elements
 }
 
 /// A part of the ring with one owner.

@@ -2,8 +2,9 @@
 //! each lock.
 
 use super::{LINE, Piece};
+use crate::drawing::{Colour, Element, Path};
 use crate::geometry::{Rect, point};
-use crate::shape::{Anchor, Ink, Shape, line, width};
+use crate::shape::{Anchor, Ink, frame, line, settled, width};
 use crate::text::decimal::tenths;
 use kernel::prose;
 use pattern::declare::Tone;
@@ -30,18 +31,18 @@ pub fn draw(table: &TableView, room: Rect, size: f64, out: &mut Vec<Piece>) {
     let mut area = Rect { bottom: room.top + pitch, ..room };
     let columns = columns(table, room, size);
     let ground = Rect { bottom: room.top + pitch * lines as f64, ..room };
-    let mut shapes = vec![Shape::Box(ground, 2.0, Ink::Frame)];
+    let mut elements = vec![frame(ground, 2.0)];
     if headed {
         for (name, edges) in table.columns.iter().zip(&columns) {
             let foot = area.bottom - 0.3 * pitch;
-            shapes.extend(line(name, *edges, foot, Anchor::Start, size, Ink::Label));
+            elements.extend(line(name, *edges, foot, Anchor::Start, size, Ink::Label));
         }
         let (left, right, y) = (room.left, room.right, area.bottom);
         let rule = format!("M{}H{}", point(left, y), tenths(right));
-        shapes.push(Shape::Path(rule, Ink::Rule));
+        elements.push(Path::new(rule).stroked(Colour::Line, 1.0).into());
         area = below(area, pitch);
     }
-    out.push(Piece { class: "table", title: words(table), shapes });
+    out.push(Piece { class: "table", title: words(table), elements });
     let room_for = lines - usize::from(headed);
     let hides = table.length as usize > room_for || table.rows.len() < table.length as usize;
     let shown = if hides { room_for.saturating_sub(1) } else { room_for };
@@ -58,7 +59,9 @@ pub fn draw(table: &TableView, room: Rect, size: f64, out: &mut Vec<Piece>) {
         out.push(Piece {
             class: "more",
             title: format!("{hidden} more"),
-            shapes: line(&text, edges, foot, Anchor::Start, size, Ink::Label).into_iter().collect(),
+            elements: line(&text, edges, foot, Anchor::Start, size, Ink::Label)
+                .into_iter()
+                .collect(),
         });
     }
 }
@@ -69,29 +72,29 @@ fn below(area: Rect, pitch: f64) -> Rect {
 
 fn piece(row: &Row, table: &TableView, area: Rect, columns: &[(f64, f64)], size: f64) -> Piece {
     let foot = area.centre().y + 0.36 * size;
-    let mut shapes = Vec::new();
+    let mut elements = Vec::new();
     if row.lock.is_some() || row.tone != Tone::Quiet {
         let ground = Rect { top: area.top + 0.5, bottom: area.bottom - 0.5, ..area };
-        shapes.push(Shape::Box(ground, 2.0, Ink::Settled(row.tone)));
+        elements.push(settled(ground, 2.0, row.tone));
     }
     for (value, edges) in row.values.iter().zip(columns) {
-        shapes.extend(line(value, *edges, foot, Anchor::Start, size, Ink::Value));
+        elements.extend(line(value, *edges, foot, Anchor::Start, size, Ink::Value));
     }
     if let (Some(holder), Some(edges)) = (&row.lock, columns.get(table.columns.len()))
         && edges.1 - edges.0 > size
     {
-        shapes.push(padlock(edges.0, area.centre().y, size));
+        elements.push(padlock(edges.0, area.centre().y, size));
         let beside = (edges.0 + size, edges.1);
-        shapes.extend(line(holder, beside, foot, Anchor::Start, size, Ink::Toned(row.tone)));
+        elements.extend(line(holder, beside, foot, Anchor::Start, size, Ink::Toned(row.tone)));
     }
     let named = table.columns.iter().zip(&row.values);
     let text: Vec<String> = named.map(|(name, value)| format!("{name} {value}")).collect();
     let lock = row.lock.as_ref().map_or(String::new(), |it| format!(", locked by {it}"));
-    Piece { class: "row", title: text.join(", ") + &lock, shapes }
+    Piece { class: "row", title: text.join(", ") + &lock, elements }
 }
 
 /// A padlock at this position.
-fn padlock(left: f64, middle: f64, size: f64) -> Shape {
+fn padlock(left: f64, middle: f64, size: f64) -> Element {
     let (w, h) = (size * 0.62, size * 0.42);
     let top = middle - 0.05 * size;
     let (body, shackle) = (point(left, top), point(left + 0.2 * w, top));
@@ -106,7 +109,7 @@ fn padlock(left: f64, middle: f64, size: f64) -> Shape {
         t(0.12 * size),
         r = t(0.3 * w)
     );
-    Shape::Path(d, Ink::Line(Tone::Trying))
+    Path::new(d).stroked(Colour::Amber, 1.5).into()
 }
 
 /// The x coordinates of the columns, with one for locks if there are any. The widths are

@@ -2,7 +2,7 @@
 //! another one.
 
 use super::*;
-use crate::geometry::Point;
+use crate::geometry::{Point, point};
 use crate::layout::formation::{Measures, NodeShape};
 use crate::shape::{LETTERS, extent};
 use pattern::declare::{Room, Tone};
@@ -94,19 +94,31 @@ fn rooms() -> impl Iterator<Item = (Rect, Measures)> {
     })
 }
 
+/// The area of a [`Path::rounded`], which alone has four arcs.
+fn box_of(path: &Path) -> Option<Rect> {
+    let words = path.data.split(|c: char| c == ' ' || c.is_ascii_alphabetic());
+    let numbers: Vec<f64> = words.filter_map(|word| word.parse().ok()).collect();
+    let [x, y, across, radius, _, _, _, _, _, _, down, ..] = numbers[..] else { return None };
+    let end = point(x + across + radius, y + down + 2.0 * radius);
+    (path.data.matches('a').count() == 4).then(|| Rect::spanned(point(x - radius, y), end))
+}
+
 fn assert_clear(widgets: &[Widget], room: Rect, measures: Measures) {
     let pieces = pieces(widgets, room, measures);
-    let shapes: Vec<&Shape> = pieces.iter().flat_map(|piece| &piece.shapes).collect();
-    let mut texts: Vec<(Rect, &Shape)> = Vec::new();
-    for shape in shapes {
-        let Some(area) = extent(shape) else { continue };
-        assert!(room.grown(0.6).covers(area), "{shape:?} leaves {room:?}");
-        assert!(area.width() > -0.01 && area.height() > 0.0, "{shape:?} in {room:?}");
-        if let Shape::Text(text) = shape {
-            assert!(text.size >= LETTERS, "{text:?}");
+    let mut texts: Vec<(Rect, &Element)> = Vec::new();
+    for element in pieces.iter().flat_map(|piece| &piece.elements) {
+        let area = match element {
+            Element::Path(path) => box_of(path),
+            Element::Text(text) => Some(extent(text)),
+        };
+        let Some(area) = area else { continue };
+        assert!(room.grown(0.6).covers(area), "{element:?} leaves {room:?}");
+        assert!(area.height() > 0.0, "{element:?} in {room:?}");
+        if let Element::Text(text) = element {
+            assert!(text.font.size >= LETTERS, "{text:?}");
             let other = texts.iter().find(|(other, _)| other.grown(-0.3).overlaps(area));
-            assert!(other.is_none(), "{shape:?} covers {other:?} in {room:?}");
-            texts.push((area, shape));
+            assert!(other.is_none(), "{element:?} covers {other:?} in {room:?}");
+            texts.push((area, element));
         }
     }
 }
@@ -129,13 +141,8 @@ fn nothing_leaves_its_area_and_no_text_covers_another() {
 }
 
 fn texts(pieces: &[Piece]) -> Vec<&str> {
-    let shapes = pieces.iter().flat_map(|piece| &piece.shapes);
-    shapes
-        .filter_map(|shape| match shape {
-            Shape::Text(words) => Some(words.text.as_str()),
-            Shape::Box(..) | Shape::Path(..) | Shape::Dot(..) => None,
-        })
-        .collect()
+    let elements = pieces.iter().flat_map(|piece| &piece.elements);
+    elements.filter_map(Element::as_text).map(|text| text.text.as_str()).collect()
 }
 
 const USUAL: Measures = Measures { scale: 1.0, cells: 8, badges: true };
@@ -162,7 +169,8 @@ fn an_empty_queue_is_drawn_as_empty() {
     let queue = QueueView { name: "topic", ..QueueView::default() };
     assert_eq!(words(&Widget::Queue(queue.clone())), "topic: empty");
     let pieces = pieces(&[Widget::Queue(queue)], ROW, USUAL);
-    assert!(pieces[0].shapes.iter().any(|it| matches!(it, Shape::Box(_, _, Ink::Frame))));
+    let bar = Rect { left: 1.0, right: 95.0, bottom: 21.0, ..ROW };
+    assert!(pieces[0].elements.contains(&frame(bar, 3.0)));
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The content of a node's widgets as text: the entries of its log, of its queue and of its tables.
 //! The drawing often has space for a few cells only.
 
+use super::{bucket, pool, table};
 use kernel::prose::noun;
 use pattern::widget::{Cell, Widget};
 
@@ -38,32 +39,11 @@ pub fn contents(widget: &Widget) -> Option<Contents> {
             let of = queue.capacity.map_or(String::new(), |it| format!(" of {it}"));
             (format!("{}: {}{of} waiting", queue.name, queue.length), full(&queue.cells))
         }
-        Widget::Bucket(bucket) => (format!("{}: {}", bucket.name, bucket.text), Vec::new()),
-        Widget::Pool(pool) => {
-            let waiting = if pool.waiting > 0 {
-                format!(", {} waiting", pool.waiting)
-            } else {
-                String::new()
-            };
-            (
-                format!("{}: {} of {} busy{waiting}", pool.name, pool.busy, pool.size),
-                full(&pool.cells),
-            )
-        }
+        Widget::Bucket(bucket) => (bucket::words(bucket), Vec::new()),
+        Widget::Pool(pool) => (pool::words(pool), full(&pool.cells)),
         Widget::Table(table) => {
-            let row = |row: &pattern::widget::Row| {
-                let named = table.columns.iter().zip(&row.values);
-                let values: Vec<String> =
-                    named.map(|(name, value)| format!("{name} {value}")).collect();
-                let lock =
-                    row.lock.as_ref().map_or(String::new(), |by| format!(", locked by {by}"));
-                values.join(", ") + &lock
-            };
-            let rows = noun(table.length, "row");
-            (
-                format!("{}: {} {rows}", table.name, table.length),
-                table.rows.iter().map(row).collect(),
-            )
+            let heading = format!("{}: {} {}", table.name, table.length, noun(table.length, "row"));
+            (heading, table.rows.iter().map(|row| table::describe(row, table)).collect())
         }
         Widget::Ledger(ledger) => {
             let wrong = if ledger.wrong { ", which is wrong" } else { "" };

@@ -9,7 +9,6 @@ use pattern::widget::PoolView;
 pub fn words(pool: &PoolView) -> String {
     let waiting = match pool.waiting {
         0 => String::new(),
-        1 => ", 1 waiting".into(),
         waiting => format!(", {waiting} waiting"),
     };
     format!("{}: {} of {} busy{waiting}", pool.name, pool.busy, pool.size)

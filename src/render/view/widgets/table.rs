@@ -87,10 +87,15 @@ fn piece(row: &Row, table: &TableView, area: Rect, columns: &[(f64, f64)], size:
         let beside = (edges.0 + size, edges.1);
         elements.extend(line(holder, beside, foot, Anchor::Start, size, Ink::Toned(row.tone)));
     }
+    Piece { class: "row", title: describe(row, table), elements }
+}
+
+/// The values of a row with the names of their columns, and who has locked it.
+pub fn describe(row: &Row, table: &TableView) -> String {
     let named = table.columns.iter().zip(&row.values);
-    let text: Vec<String> = named.map(|(name, value)| format!("{name} {value}")).collect();
-    let lock = row.lock.as_ref().map_or(String::new(), |it| format!(", locked by {it}"));
-    Piece { class: "row", title: text.join(", ") + &lock, elements }
+    let values: Vec<String> = named.map(|(name, value)| format!("{name} {value}")).collect();
+    let lock = row.lock.as_ref().map_or(String::new(), |holder| format!(", locked by {holder}"));
+    values.join(", ") + &lock
 }
 
 /// A padlock at this position.

@@ -20,7 +20,7 @@ use view::drawing::svg::elements;
 use view::explanation::{Cache, explain};
 use view::geometry::point;
 use view::image::animation::Animation;
-use view::image::animation::keyframes::{PlaybackTime, changes, jumps, moves};
+use view::image::animation::keyframes::{PlaybackTime, changes, moves, visibility};
 use view::image::legend::legend;
 use view::image::svg::{Palette, escape};
 use view::layout;
@@ -285,9 +285,7 @@ fn ticks(out: &mut String, playback: &PlaybackTime, (from, to): (Time, Time)) {
             keys.push((playback.before(at.min(to)), true));
         }
         keys.extend((!last).then(|| (playback.before(next.min(to)), false)));
-        jumps(out, "visibility", &keys, playback.end(), |out, it| {
-            out.push_str(if *it { "visible" } else { "hidden" });
-        });
+        visibility(out, &keys, playback.end());
         out.push_str("</text>\n");
         if last {
             break;
@@ -315,9 +313,7 @@ fn draw_events(
         }
         keys.extend(lines.get(index + LINES.0).map(|it| (playback.before(it.at), AWAY)));
         let _ = write!(out, r#"<g transform="translate(0 {AWAY})">"#);
-        moves(out, &keys, playback.end(), false, |out, y| {
-            let _ = write!(out, "0 {y}");
-        });
+        moves(out, &keys, playback.end(), false, |y| format!("0 {y}"));
         words(out, line, palette);
         out.push_str("</g>\n");
     }
@@ -346,8 +342,8 @@ fn bar(out: &mut String, bottom: f64, playback: &PlaybackTime, palette: &Palette
         r#"<rect y="{y}" width="{width}" height="4" fill="{line}"/><rect y="{y}" width="0" height="4" fill="{}">"#,
         palette.tones[0]
     );
-    changes(out, "width", &playback.progress(), playback.end(), |out, share| {
-        let _ = write!(out, "{}", (share * f64::from(width) + 0.5) as u32);
+    changes(out, "width", &playback.progress(), playback.end(), |share| {
+        ((share * f64::from(STAGE.0) + 0.5) as u32).to_string()
     });
     out.push_str("</rect>\n");
 }

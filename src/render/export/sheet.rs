@@ -19,7 +19,7 @@ use view::explanation::{Event, Explanation};
 use view::figure;
 use view::figure::scales::{self, ChartTop};
 use view::geometry::{Point, Rect, point};
-use view::image::animation::keyframes::jumps;
+use view::image::animation::keyframes::visibility;
 use view::image::svg::{Palette, escape};
 use view::shape::Anchor;
 use view::stage::verdict::{Severity, Verdict};
@@ -296,9 +296,7 @@ pub(crate) fn flipbook(moments: &[(f64, Vec<String>)], end: f64) -> String {
             let keys: Vec<(f64, bool)> =
                 [(0.0, is_first)].into_iter().chain(changes.into_iter().flatten()).collect();
             out.push_str("<g>");
-            jumps(&mut out, "visibility", &keys, end, |out, it| {
-                out.push_str(if *it { "visible" } else { "hidden" });
-            });
+            visibility(&mut out, &keys, end);
             out = out + look + "</g>\n";
         }
     }

@@ -35,16 +35,10 @@ pub struct PlaybackTime {
 
 /// A value over time, by keyframes in milliseconds of the animation. Between two keyframes it
 /// either jumps or changes evenly.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Keyframes<T> {
     /// The keyframes, in order of time.
     pub keys: Vec<(f64, T)>,
-}
-
-impl<T> Default for Keyframes<T> {
-    fn default() -> Keyframes<T> {
-        Keyframes { keys: Vec::new() }
-    }
 }
 
 impl PlaybackTime {
@@ -139,12 +133,19 @@ pub fn jumps<T>(
     attribute: &str,
     keys: &[(f64, T)],
     end: f64,
-    mut value: impl FnMut(&mut String, &T),
+    value: fn(&T) -> String,
 ) {
     open(out, "animate", attribute, end);
     out.push_str(r#" calcMode="discrete""#);
-    list(out, keys, end, &mut value, false);
+    list(out, keys, end, value, false);
     out.push_str("/>");
+}
+
+/// Writes the animation that shows and hides an element.
+pub fn visibility(out: &mut String, keys: &[(f64, bool)], end: f64) {
+    jumps(out, "visibility", keys, end, |is_shown| {
+        if *is_shown { "visible" } else { "hidden" }.into()
+    });
 }
 
 /// Writes the animation of an attribute that changes evenly between values.
@@ -153,10 +154,10 @@ pub fn changes<T>(
     attribute: &str,
     keys: &[(f64, T)],
     end: f64,
-    mut value: impl FnMut(&mut String, &T),
+    value: fn(&T) -> String,
 ) {
     open(out, "animate", attribute, end);
-    list(out, keys, end, &mut value, true);
+    list(out, keys, end, value, true);
     out.push_str("/>");
 }
 
@@ -166,14 +167,14 @@ pub fn moves<T>(
     keys: &[(f64, T)],
     end: f64,
     even: bool,
-    mut value: impl FnMut(&mut String, &T),
+    value: fn(&T) -> String,
 ) {
     open(out, "animateTransform", "transform", end);
     out.push_str(r#" type="translate""#);
     if !even {
         out.push_str(r#" calcMode="discrete""#);
     }
-    list(out, keys, end, &mut value, even);
+    list(out, keys, end, value, even);
     out.push_str("/>");
 }
 
@@ -187,32 +188,14 @@ fn open(out: &mut String, element: &str, attribute: &str, end: f64) {
 }
 
 /// The lists of values and times. An even change needs times from 0 to 1.
-fn list<T>(
-    out: &mut String,
-    keys: &[(f64, T)],
-    end: f64,
-    value: &mut impl FnMut(&mut String, &T),
-    even: bool,
-) {
+fn list<T>(out: &mut String, keys: &[(f64, T)], end: f64, value: fn(&T) -> String, even: bool) {
     let (Some(first), Some(last)) = (keys.first(), keys.last()) else { return };
     let led = (first.0 > 0.0).then_some((0.0, &first.1));
     let ended = even.then_some((end, &last.1));
     let all = || led.into_iter().chain(keys.iter().map(|(at, it)| (*at, it))).chain(ended);
-    for (name, times) in [("values", false), ("keyTimes", true)] {
-        let _ = write!(out, " {name}=\"");
-        for (index, (at, it)) in all().enumerate() {
-            if index > 0 {
-                out.push(';');
-            }
-            match times {
-                false => value(out, it),
-                true => {
-                    let _ = write!(out, "{}", share(at / end));
-                }
-            }
-        }
-        out.push('"');
-    }
+    let values = Vec::from_iter(all().map(|(_, it)| value(it))).join(";");
+    let times = Vec::from_iter(all().map(|(at, _)| share(at / end))).join(";");
+    let _ = write!(out, r#" values="{values}" keyTimes="{times}""#);
 }
 
 /// Formats a share as briefly as possible: `0`, `.0125`, `1`.
@@ -250,7 +233,7 @@ mod tests {
     fn keyframes_are_written_from_start_to_end() {
         let mut out = String::new();
         let keys = [(250.0, 3), (500.0, 4)];
-        changes(&mut out, "x", &keys, 1_000.0, |out, it| *out += &it.to_string());
+        changes(&mut out, "x", &keys, 1_000.0, i32::to_string);
         assert_eq!(
             out,
             "<animate attributeName=\"x\" dur=\"1.000s\" repeatCount=\"indefinite\" \

@@ -27,7 +27,7 @@ use kernel::flights::Flight;
 use kernel::ids::NodeId;
 use kernel::record::Loss;
 use kernel::time::Time;
-use keyframes::{Keyframes, PlaybackTime, changes, jumps, moves};
+use keyframes::{Keyframes, PlaybackTime, changes, jumps, moves, visibility};
 use pattern::declare::Info;
 use run::frame::Frame;
 
@@ -344,7 +344,7 @@ impl Animation<'_> {
                 keys.extend([(begins, "1"), (begins + pause * BLEND, "0")]);
             }
             if keys.len() > 1 {
-                changes(out, "opacity", &keys, end, |out, it| out.push_str(it));
+                changes(out, "opacity", &keys, end, |it| it.to_string());
             }
             out.push_str(look);
             out.push_str("</g>\n");
@@ -364,19 +364,13 @@ impl Animation<'_> {
                 continue;
             }
             // Viewers without animation show the first look.
-            let first = if index == 0 { "" } else { r#" visibility="hidden""# };
-            out.push_str("<g");
-            out.push_str(first);
-            out.push('>');
-            let shown = |out: &mut String, it: &bool| {
-                out.push_str(if *it { "visible" } else { "hidden" });
-            };
+            out.push_str(if index == 0 { "<g>" } else { r#"<g visibility="hidden">"# });
             let mut keys = vec![(0.0, *from <= 0.0)];
             if *from > 0.0 {
                 keys.push((*from, true));
             }
             keys.extend(until.map(|at| (at, false)));
-            jumps(out, "visibility", &keys, end, shown);
+            visibility(out, &keys, end);
             out.push_str(look);
             out.push_str("</g>\n");
         }
@@ -386,7 +380,7 @@ impl Animation<'_> {
         let Some((_, first)) = actor.positions.keys.first() else { return };
         let _ = write!(out, "<g transform=\"translate({first})\">");
         if actor.positions.keys.len() > 1 {
-            moves(out, &actor.positions.keys, end, true, write_position);
+            moves(out, &actor.positions.keys, end, true, Point::to_string);
         }
         self.looks(out, &actor.looks);
         if actor.ring.keys.iter().any(|it| it.1 > 0.0) {
@@ -402,12 +396,12 @@ impl Animation<'_> {
             out,
             r#"<path d="{path}" fill="none" stroke="{colour}" stroke-width="{width}" stroke-linecap="butt" pathLength="{RING}" stroke-dasharray="{whole} 400">"#
         );
-        changes(out, "stroke-dasharray", &actor.ring.keys, end, |out, left| {
-            let _ = write!(out, "{} 400", tenths(*left));
+        changes(out, "stroke-dasharray", &actor.ring.keys, end, |left| {
+            format!("{} 400", tenths(*left))
         });
         if actor.rings.keys.len() > 1 {
-            jumps(out, "stroke", &actor.rings.keys, end, |out, it| out.push_str(it.1));
-            jumps(out, "d", &actor.rings.keys, end, |out, it| out.push_str(&it.0));
+            jumps(out, "stroke", &actor.rings.keys, end, |(_, colour)| colour.to_string());
+            jumps(out, "d", &actor.rings.keys, end, |(path, _)| path.clone());
         }
         out.push_str("</path>");
     }
@@ -423,7 +417,7 @@ impl Animation<'_> {
         if last < self.clock.last() {
             keys.push((last, AWAY));
         }
-        moves(out, &keys, end, true, write_position);
+        moves(out, &keys, end, true, Point::to_string);
         let shape = elements(&[motion::message(kind.glyph, flying.colour).into()], self.palette);
         let angle = tenths(flying.track.angle);
         let _ = writeln!(out, "<g transform=\"rotate({angle})\">{}</g></g>", shape.trim_end());
@@ -437,12 +431,7 @@ impl Animation<'_> {
         );
         let gone = (at + CROSS_MS).min(end);
         let keys = [(0.0, "0"), (at, "0"), (at, "1"), (gone, "0")];
-        changes(out, "opacity", &keys, end, |out, it| out.push_str(it));
+        changes(out, "opacity", &keys, end, |it| it.to_string());
         out.push_str("</path>\n");
     }
-}
-
-fn write_position(out: &mut String, at: &Point) {
-    // Writing to a string cannot fail.
-    let _ = write!(out, "{at}");
 }

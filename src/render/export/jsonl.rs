@@ -6,13 +6,12 @@ use std::io::{self, Write};
 use std::sync::Arc;
 
 use super::rows::{IdleRow, PropertyRow, StateRow};
-use super::{Excerpt, Goal, json, metrics};
+use super::{Excerpt, json, metrics};
 use kernel::ids::{Names, RecordId};
 use kernel::narrate::Line;
 use kernel::record::{EventKind, Record};
 use run::Sim;
 use run::assessment::Assessment;
-use run::frame::PropertyFrame;
 use run::syntax;
 use scenario::{Scenario, drain};
 use serde::Serialize;
@@ -109,17 +108,7 @@ fn record(out: &mut dyn Write, sim: &dyn Sim, record: &Record, line: &Line) -> i
 
 /// Writes the fields for a property and its result.
 pub fn assessment(row: &mut json::Object, it: &Assessment, names: &Names) -> io::Result<()> {
-    property(row, &it.property)?;
-    row.text("result", it.result.name())?;
-    row.maybe_text("reason", it.reason.as_deref())?;
-    let nodes = it.violation.as_ref().map(|it| it.nodes.as_slice()).unwrap_or_default();
-    row.array("nodes", nodes, |out, id| json::text(out, names.of(*id)))?;
-    row.truth("weak_configuration", it.is_weak_configuration)
-}
-
-/// Writes those of these fields that a frame has.
-pub fn property(row: &mut json::Object, property: &PropertyFrame) -> io::Result<()> {
-    let property = PropertyRow::of(property);
+    let property = PropertyRow::of(&it.property);
     row.text("id", property.id)?;
     row.text("name", property.name)?;
     row.text("source", property.source)?;
@@ -127,17 +116,28 @@ pub fn property(row: &mut json::Object, property: &PropertyFrame) -> io::Result<
     row.maybe_text("why", property.why.as_deref())?;
     row.maybe_number("at", property.at)?;
     row.maybe_number("record", property.record)?;
-    row.array("blame", property.blame, |out, id| write!(out, "{id}"))
+    row.array("blame", property.blame, |out, id| write!(out, "{id}"))?;
+
+    row.text("result", it.result.name())?;
+    row.maybe_text("reason", it.reason.as_deref())?;
+    let nodes = it.violation.as_ref().map(|it| it.nodes.as_slice()).unwrap_or_default();
+    row.array("nodes", nodes, |out, id| json::text(out, names.of(*id)))?;
+    row.truth("weak_configuration", it.is_weak_configuration)
 }
 
 fn end(out: &mut dyn Write, excerpt: &Excerpt) -> io::Result<()> {
     let (sim, goal) = (&*excerpt.sim, excerpt.goal.as_ref());
+    let state = StateRow::of(sim);
     json::object(out, |row| {
         row.text("type", "end")?;
-        write_state(row, sim)?;
-        Goal::write(goal, row)?;
-        remarks(row, sim)?;
-        idle(row, sim, excerpt.scenario)?;
+        row.number("at", state.at)?;
+        row.number("records", state.records)?;
+        row.number("engine", state.engine)?;
+        row.text("digest", &state.digest)?;
+        row.maybe_text("awaited", goal.map(|goal| goal.awaited.as_str()))?;
+        row.maybe_number("reached", goal.and_then(|goal| goal.reached).map(|id| id.0))?;
+        row.array("remarks", sim.remarks(), |out, remark| json::text(out, remark))?;
+        json::value(row.field("idle")?, &IdleRow::all(sim, excerpt.scenario))?;
         if let Some(report) = observer::observe(sim) {
             json::value(row.field("clients")?, &report)?;
         }
@@ -147,23 +147,4 @@ fn end(out: &mut dyn Write, excerpt: &Excerpt) -> io::Result<()> {
         }
     })?;
     writeln!(out)
-}
-
-/// Writes the field for the parameters that do not run as they are written.
-pub fn remarks(row: &mut json::Object, sim: &dyn Sim) -> io::Result<()> {
-    row.array("remarks", sim.remarks(), |out, remark| json::text(out, remark))
-}
-
-/// Writes the field for the actions that had no effect up to the cursor, or come after the end.
-pub fn idle(row: &mut json::Object, sim: &dyn Sim, scenario: &Scenario) -> io::Result<()> {
-    row.array("idle", IdleRow::all(sim, scenario), |out, action| json::value(out, &action))
-}
-
-/// Writes the fields for the state of a run at its cursor.
-pub fn write_state(row: &mut json::Object, sim: &dyn Sim) -> io::Result<()> {
-    let state = StateRow::of(sim);
-    row.number("at", state.at)?;
-    row.number("records", state.records)?;
-    row.number("engine", state.engine)?;
-    row.text("digest", &state.digest)
 }

@@ -201,7 +201,7 @@ pub struct Excerpt<'a> {
 }
 
 /// The condition that was to end a run.
-pub struct Goal {
+struct Goal {
     awaited: String,
     /// The record with which it became true.
     reached: Option<RecordId>,
@@ -227,7 +227,12 @@ impl<'a> Excerpt<'a> {
 
     /// Adds how the run ended; nothing if it was stopped earlier.
     pub fn ending(mut self, end: &End, ending: Option<&Ending>) -> Excerpt<'a> {
-        self.goal = Goal::of(self.scenario, end, ending);
+        let reached = match ending {
+            Some(Ending::Reached(record)) => Some(*record),
+            Some(Ending::InTime | Ending::Missed) | None => None,
+        };
+        self.goal =
+            end.goal.map(|goal| Goal { awaited: self.scenario.condition_in_words(&goal), reached });
         self
     }
 
@@ -384,26 +389,6 @@ impl<'a> Excerpt<'a> {
     pub fn has_operations(&self) -> bool {
         let range = self.range();
         self.sim.history().iter().any(|operation| range.contains(&operation.invoked.0))
-    }
-}
-
-impl Goal {
-    /// The condition that was to end a scenario's run, and how the run ended; `None` without a
-    /// condition, or if the run was stopped earlier.
-    pub fn of(scenario: &Scenario, end: &End, ending: Option<&Ending>) -> Option<Goal> {
-        Some(Goal {
-            awaited: scenario.condition_in_words(&end.goal?),
-            reached: match ending {
-                Some(Ending::Reached(record)) => Some(*record),
-                Some(Ending::InTime | Ending::Missed) | None => None,
-            },
-        })
-    }
-
-    /// Writes the fields of an object.
-    pub fn write(goal: Option<&Goal>, row: &mut json::Object) -> io::Result<()> {
-        row.maybe_text("awaited", goal.map(|it| it.awaited.as_str()))?;
-        row.maybe_number("reached", goal.and_then(|it| it.reached).map(|id| id.0))
     }
 }
 

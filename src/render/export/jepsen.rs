@@ -84,25 +84,8 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
                 history.complete(RecordId(id), record.at, OpId(op), operation)?;
             }
             EventKind::Acted(action) => history.fault(sim, record, action)?,
-            // These do not concern clients.
-            EventKind::Booted
-            | EventKind::Crashed
-            | EventKind::Paused
-            | EventKind::Resumed
-            | EventKind::Slowed(_)
-            | EventKind::Wiped
-            | EventKind::Clogged
-            | EventKind::Unclogged
-            | EventKind::Sent { .. }
-            | EventKind::Delivered { .. }
-            | EventKind::Lost { .. }
-            | EventKind::Expired { .. }
-            | EventKind::Moved { .. }
-            | EventKind::Noted(_)
-            | EventKind::Measured { .. }
-            | EventKind::Opened(_)
-            | EventKind::Closed(_)
-            | EventKind::Violated(_) => {}
+            // Other records do not concern clients.
+            _ => {}
         }
     }
     entries.try_for_each(|entry| history.unrecorded(entry, testimony.consumed_queue))

@@ -99,23 +99,8 @@ fn states(excerpt: &mut Excerpt) -> Vec<State> {
                 EventKind::Paused => (Condition { status: Status::Paused, ..now }, None),
                 EventKind::Resumed => (Condition { status: Status::Up, ..now }, None),
                 EventKind::Moved { from, to } => (Condition { state: Some(to), ..now }, Some(from)),
-                // These do not change the state.
-                EventKind::Slowed(_)
-                | EventKind::Wiped
-                | EventKind::Clogged
-                | EventKind::Unclogged
-                | EventKind::Sent { .. }
-                | EventKind::Delivered { .. }
-                | EventKind::Lost { .. }
-                | EventKind::Expired { .. }
-                | EventKind::Noted(_)
-                | EventKind::Invoked(_)
-                | EventKind::Completed(_)
-                | EventKind::Acted(_)
-                | EventKind::Violated(_)
-                | EventKind::Measured { .. }
-                | EventKind::Opened(_)
-                | EventKind::Closed(_) => continue,
+                // Other records do not change the state.
+                _ => continue,
             };
             push(now, since, record.at, left);
             (now, since) = (next, record.at);

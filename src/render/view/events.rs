@@ -107,29 +107,20 @@ fn has_row(record: &Record, info: &Info, all: bool) -> bool {
 }
 
 fn is_fault(record: &Record) -> bool {
-    match record.what {
+    matches!(
+        record.what,
         RecordKind::Booted
-        | RecordKind::Crashed
-        | RecordKind::Paused
-        | RecordKind::Resumed
-        | RecordKind::Lost { .. }
-        | RecordKind::Acted(_)
-        | RecordKind::Violated(_)
-        | RecordKind::Slowed(_)
-        | RecordKind::Wiped
-        | RecordKind::Clogged
-        | RecordKind::Unclogged => true,
-        RecordKind::Sent { .. }
-        | RecordKind::Delivered { .. }
-        | RecordKind::Expired { .. }
-        | RecordKind::Moved { .. }
-        | RecordKind::Noted(_)
-        | RecordKind::Invoked(_)
-        | RecordKind::Completed(_)
-        | RecordKind::Measured { .. }
-        | RecordKind::Opened(_)
-        | RecordKind::Closed(_) => false,
-    }
+            | RecordKind::Crashed
+            | RecordKind::Paused
+            | RecordKind::Resumed
+            | RecordKind::Lost { .. }
+            | RecordKind::Acted(_)
+            | RecordKind::Violated(_)
+            | RecordKind::Slowed(_)
+            | RecordKind::Wiped
+            | RecordKind::Clogged
+            | RecordKind::Unclogged
+    )
 }
 
 /// The records that match a filter, by their ids.

@@ -172,25 +172,7 @@ pub fn process(record: &Record, nodes: usize) -> Option<usize> {
     match record.what {
         EventKind::Acted(_) => Some(nodes),
         EventKind::Lost { .. } => None,
-        EventKind::Booted
-        | EventKind::Crashed
-        | EventKind::Paused
-        | EventKind::Resumed
-        | EventKind::Slowed(_)
-        | EventKind::Wiped
-        | EventKind::Clogged
-        | EventKind::Unclogged
-        | EventKind::Sent { .. }
-        | EventKind::Delivered { .. }
-        | EventKind::Expired { .. }
-        | EventKind::Moved { .. }
-        | EventKind::Noted(_)
-        | EventKind::Invoked(_)
-        | EventKind::Completed(_)
-        | EventKind::Measured { .. }
-        | EventKind::Opened(_)
-        | EventKind::Closed(_)
-        | EventKind::Violated(_) => Some(record.node.index()),
+        _ => Some(record.node.index()),
     }
 }
 

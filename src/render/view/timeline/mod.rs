@@ -229,20 +229,8 @@ impl Timeline {
                 self.violations += 1;
                 self.moment(index, record, MomentKind::Violated(property));
             }
-            // These are drawn as impairments, and their actions are marked.
-            EventKind::Slowed(_) | EventKind::Wiped | EventKind::Clogged | EventKind::Unclogged => {
-            }
-            // These are too frequent to be marked.
-            EventKind::Sent { .. }
-            | EventKind::Delivered { .. }
-            | EventKind::Lost { .. }
-            | EventKind::Expired { .. }
-            | EventKind::Noted(_)
-            | EventKind::Invoked(_)
-            | EventKind::Completed(_)
-            | EventKind::Measured { .. }
-            | EventKind::Opened(_)
-            | EventKind::Closed(_) => {}
+            // Impairments are drawn apart, with their actions marked. The rest is too frequent to be marked.
+            _ => {}
         }
     }
 

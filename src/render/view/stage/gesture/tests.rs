@@ -17,6 +17,11 @@ fn split_into(groups: &[&[u16]]) -> DropEffect {
     DropEffect::Partition(ids(groups))
 }
 
+/// Drops a node at a point.
+fn put(layout: &Layout, node: u16, at: Point) -> DropEffect {
+    drop(layout, DragTarget::Node(NodeId(node)), at)
+}
+
 const FAR_LEFT: Point = point(40.0, 300.0);
 const FAR_RIGHT: Point = point(1060.0, 300.0);
 
@@ -24,50 +29,32 @@ const FAR_RIGHT: Point = point(1060.0, 300.0);
 fn the_only_server_is_cut_off_from_its_clients() {
     let layout = Layout::of(&INFO, &[0, 1, 1], &[], DESKTOP);
     let effect = move_sideways(&layout, DragTarget::Node(NodeId(0)), true);
-    assert_eq!(effect, DropEffect::Partition(ids(&[&[1, 2], &[0]])));
+    assert_eq!(effect, split_into(&[&[1, 2], &[0]]));
 }
 
 #[test]
 fn a_server_pulled_away_stands_alone_on_the_side_where_it_was_dropped() {
     let whole = stage(&[]);
-    assert_eq!(
-        drop(&whole, DragTarget::Node(NodeId(0)), FAR_LEFT),
-        split_into(&[&[0], &[1, 2, 3, 4]])
-    );
-    assert_eq!(
-        drop(&whole, DragTarget::Node(NodeId(0)), FAR_RIGHT),
-        split_into(&[&[1, 2, 3, 4], &[0]])
-    );
-    assert_eq!(drop(&whole, DragTarget::Node(NodeId(3)), point(540.0, 4.0)).clone(), {
-        let groups: [&[u16]; 2] = [&[3], &[0, 1, 2, 4]];
-        split_into(&groups)
-    });
+    assert_eq!(put(&whole, 0, FAR_LEFT), split_into(&[&[0], &[1, 2, 3, 4]]));
+    assert_eq!(put(&whole, 0, FAR_RIGHT), split_into(&[&[1, 2, 3, 4], &[0]]));
+    assert_eq!(put(&whole, 3, point(540.0, 4.0)), split_into(&[&[3], &[0, 1, 2, 4]]));
 }
 
 #[test]
 fn a_slip_or_a_drop_on_another_server_cuts_nothing() {
     let whole = stage(&[]);
-    assert_eq!(drop(&whole, DragTarget::Node(NodeId(0)), whole.at(NodeId(0))), DropEffect::Stay);
-    assert_eq!(
-        drop(&whole, DragTarget::Node(NodeId(0)), whole.at(NodeId(0)) + point(20.0, 0.0)),
-        DropEffect::Stay
-    );
-    assert_eq!(drop(&whole, DragTarget::Node(NodeId(0)), whole.at(NodeId(2))), DropEffect::Stay);
+    assert_eq!(put(&whole, 0, whole.at(NodeId(0))), DropEffect::Stay);
+    assert_eq!(put(&whole, 0, whole.at(NodeId(0)) + point(20.0, 0.0)), DropEffect::Stay);
+    assert_eq!(put(&whole, 0, whole.at(NodeId(2))), DropEffect::Stay);
 }
 
 #[test]
 fn a_server_dropped_on_another_island_joins_it() {
     let separated = stage(&[&[0], &[1, 2, 3, 4]]);
     let at = separated.islands[0].centre;
-    assert_eq!(
-        drop(&separated, DragTarget::Node(NodeId(1)), at),
-        split_into(&[&[0, 1], &[2, 3, 4]])
-    );
+    assert_eq!(put(&separated, 1, at), split_into(&[&[0, 1], &[2, 3, 4]]));
     let at = separated.at(NodeId(0)) + point(60.0, 0.0);
-    assert_eq!(
-        drop(&separated, DragTarget::Node(NodeId(4)), at),
-        split_into(&[&[0, 4], &[1, 2, 3]])
-    );
+    assert_eq!(put(&separated, 4, at), split_into(&[&[0, 4], &[1, 2, 3]]));
 }
 
 #[test]
@@ -75,66 +62,45 @@ fn a_server_dropped_beyond_the_partition_line_joins_the_other_side() {
     let separated = stage(&[&[0, 1], &[2, 3, 4]]);
     let shore = separated.islands[0].outline.iter().map(|at| at.x).fold(f64::MIN, f64::max);
     let at = point(shore + 5.0, separated.islands[0].centre.y);
-    assert_eq!(
-        drop(&separated, DragTarget::Node(NodeId(2)), at),
-        split_into(&[&[0, 1, 2], &[3, 4]])
-    );
+    assert_eq!(put(&separated, 2, at), split_into(&[&[0, 1, 2], &[3, 4]]));
 }
 
 #[test]
 fn returning_the_last_server_heals() {
     let separated = stage(&[&[0], &[1, 2, 3, 4]]);
-    assert_eq!(
-        drop(&separated, DragTarget::Node(NodeId(0)), separated.islands[1].centre),
-        DropEffect::Heal
-    );
+    assert_eq!(put(&separated, 0, separated.islands[1].centre), DropEffect::Heal);
     let separated = stage(&[&[0, 1], &[2, 3, 4]]);
     let at = separated.islands[1].centre;
-    assert_eq!(
-        drop(&separated, DragTarget::Node(NodeId(0)), at),
-        split_into(&[&[1], &[0, 2, 3, 4]])
-    );
+    assert_eq!(put(&separated, 0, at), split_into(&[&[1], &[0, 2, 3, 4]]));
 }
 
 #[test]
 fn a_server_pulled_out_of_an_island_makes_a_third() {
     let separated = stage(&[&[0, 1], &[2, 3, 4]]);
     let outwards = separated.at(NodeId(3)) + point(-150.0, 100.0);
-    assert_eq!(
-        drop(&separated, DragTarget::Node(NodeId(3)), outwards),
-        split_into(&[&[3], &[0, 1], &[2, 4]])
-    );
+    assert_eq!(put(&separated, 3, outwards), split_into(&[&[3], &[0, 1], &[2, 4]]));
     let inwards = separated.islands[1].centre;
-    assert_eq!(drop(&separated, DragTarget::Node(NodeId(3)), inwards), DropEffect::Stay);
+    assert_eq!(put(&separated, 3, inwards), DropEffect::Stay);
 }
 
 #[test]
 fn a_server_alone_stays_alone_on_its_side_of_the_crack() {
     let separated = stage(&[&[0], &[1, 2, 3, 4]]);
     let beside = separated.at(NodeId(0)) + point(-90.0, -10.0);
-    assert_eq!(drop(&separated, DragTarget::Node(NodeId(0)), beside), DropEffect::Stay);
+    assert_eq!(put(&separated, 0, beside), DropEffect::Stay);
 }
 
 #[test]
 fn a_client_is_in_no_group_until_it_is_dragged_itself() {
     let whole = stage(&[]);
-    assert_eq!(
-        drop(&whole, DragTarget::Node(NodeId(5)), FAR_RIGHT),
-        split_into(&[&[0, 1, 2, 3, 4], &[5]])
-    );
+    assert_eq!(put(&whole, 5, FAR_RIGHT), split_into(&[&[0, 1, 2, 3, 4], &[5]]));
     let separated = stage(&[&[0, 1], &[2, 3, 4]]);
     assert_eq!(separated.group_of(NodeId(5)), None);
     let at = separated.islands[0].centre;
-    assert_eq!(
-        drop(&separated, DragTarget::Node(NodeId(5)), at),
-        split_into(&[&[0, 1, 5], &[2, 3, 4]])
-    );
+    assert_eq!(put(&separated, 5, at), split_into(&[&[0, 1, 5], &[2, 3, 4]]));
     let joined = stage(&[&[0, 1, 5], &[2, 3, 4]]);
     let at = joined.at(NodeId(3));
-    assert_eq!(
-        drop(&joined, DragTarget::Node(NodeId(5)), at),
-        split_into(&[&[0, 1], &[2, 3, 4, 5]])
-    );
+    assert_eq!(put(&joined, 5, at), split_into(&[&[0, 1], &[2, 3, 4, 5]]));
 }
 
 #[test]
@@ -151,18 +117,11 @@ fn a_client_that_is_put_back_reaches_all_sides_again() {
 
 #[test]
 fn a_preview_is_what_the_drop_will_make() {
-    let preview = |layout: &Layout, grip, at| groups_after(layout, drop(layout, grip, at));
     let separated = stage(&[&[0], &[1, 2, 3, 4]]);
-    assert_eq!(
-        preview(&separated, DragTarget::Node(NodeId(0)), separated.at(NodeId(0))),
-        separated.groups
-    );
-    assert_eq!(
-        preview(&separated, DragTarget::Node(NodeId(0)), separated.islands[1].centre),
-        ids(&[])
-    );
-    let at = separated.islands[0].centre;
-    assert_eq!(preview(&separated, DragTarget::Node(NodeId(1)), at), ids(&[&[0, 1], &[2, 3, 4]]));
+    let preview = |node, at| groups_after(&separated, put(&separated, node, at));
+    assert_eq!(preview(0, separated.at(NodeId(0))), separated.groups);
+    assert_eq!(preview(0, separated.islands[1].centre), ids(&[]));
+    assert_eq!(preview(1, separated.islands[0].centre), ids(&[&[0, 1], &[2, 3, 4]]));
 }
 
 #[test]
@@ -222,21 +181,15 @@ fn flow(groups: &[&[u16]]) -> Layout {
 fn clients_in_a_flow_can_be_cut_off() {
     let whole = flow(&[]);
     let away = point(whole.at(NodeId(0)).x, 10.0);
-    assert_eq!(
-        drop(&whole, DragTarget::Node(NodeId(0)), away),
-        split_into(&[&[0], &[1, 2, 3, 4, 5]])
-    );
+    assert_eq!(put(&whole, 0, away), split_into(&[&[0], &[1, 2, 3, 4, 5]]));
     // The remaining nodes, including clients, are in a group too, so the node only returns if it is
     // dragged back.
     let separated = flow(&[&[0], &[1, 2, 3, 4, 5]]);
-    assert_eq!(drop(&separated, DragTarget::Node(NodeId(1)), separated.islands[0].centre), {
-        let groups: [&[u16]; 2] = [&[0, 1], &[2, 3, 4, 5]];
-        split_into(&groups)
-    });
     assert_eq!(
-        drop(&separated, DragTarget::Node(NodeId(0)), separated.islands[1].centre),
-        DropEffect::Heal
+        put(&separated, 1, separated.islands[0].centre),
+        split_into(&[&[0, 1], &[2, 3, 4, 5]])
     );
+    assert_eq!(put(&separated, 0, separated.islands[1].centre), DropEffect::Heal);
 }
 
 #[test]
@@ -293,10 +246,7 @@ fn a_node_group_is_partitioned_with_all_its_members() {
 fn dragging_one_member_away_keeps_the_others_together() {
     let whole = rush(&[]);
     let groups = vec![range(0..1), range(1..103)];
-    assert_eq!(
-        drop(&whole, DragTarget::Node(NodeId(0)), point(30.0, 20.0)),
-        DropEffect::Partition(groups.clone())
-    );
+    assert_eq!(put(&whole, 0, point(30.0, 20.0)), DropEffect::Partition(groups.clone()));
     let separated = rush(&groups);
     assert!(
         separated.node_group_of(NodeId(0)).is_none()
@@ -325,22 +275,15 @@ fn a_stroke_beside_a_node_group_separates_all_members() {
 #[test]
 fn a_node_moves_sideways_between_islands_and_back() {
     let whole = Layout::of(&INFO, &[0; 5], &[], DESKTOP);
-    let five = |groups: &[Vec<NodeId>]| Layout::of(&INFO, &[0; 5], groups, DESKTOP);
+    let at = |groups: &[Vec<NodeId>]| Layout::of(&INFO, &[0; 5], groups, DESKTOP);
     let four = ids(&[&[0, 1, 2, 3], &[4]]);
-    let at = five;
     let n = |id| DragTarget::Node(NodeId(id));
     assert_eq!(move_sideways(&whole, n(4), true), DropEffect::Partition(four.clone()));
-    assert_eq!(
-        move_sideways(&whole, n(4), false),
-        DropEffect::Partition(ids(&[&[4], &[0, 1, 2, 3]]))
-    );
+    assert_eq!(move_sideways(&whole, n(4), false), split_into(&[&[4], &[0, 1, 2, 3]]));
     // A new island can be created beyond the right one, but not by a node that is already alone.
     let two = ids(&[&[0, 1, 2], &[3, 4]]);
     assert_eq!(move_sideways(&at(&four), n(3), true), DropEffect::Partition(two.clone()));
-    assert_eq!(
-        move_sideways(&at(&two), n(3), true),
-        DropEffect::Partition(ids(&[&[0, 1, 2], &[4], &[3]]))
-    );
+    assert_eq!(move_sideways(&at(&two), n(3), true), split_into(&[&[0, 1, 2], &[4], &[3]]));
     assert_eq!(move_sideways(&at(&four), n(4), true), DropEffect::Stay);
     assert_eq!(move_sideways(&at(&four), n(4), false), DropEffect::Heal);
 }

@@ -335,19 +335,12 @@ pub fn labelled(line: &Line, labels: &Labels) -> Line {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::test_cluster::{run_to, run_to_end};
 
     use kernel::time::Time;
-    use scenario::Scenario;
 
     const ELECTION: &str = "faultline 1\npattern raft\nseed k3f9\n\
                             at 1s crash n0\nat 1.5s restart n0\nuntil 3s\n";
-
-    fn run() -> Box<dyn Sim> {
-        let scenario = Scenario::parse(ELECTION, catalogue::ALL).expect("a scenario");
-        let mut sim = scenario.start().expect("a run");
-        sim.seek(Time(3_000_000)).expect("three seconds");
-        sim
-    }
 
     fn rows(sim: &dyn Sim, filter: Filter) -> Vec<u32> {
         let mut rows = EventRows::of(filter);
@@ -358,7 +351,7 @@ mod tests {
 
     #[test]
     fn the_table_has_every_kind_it_is_asked_for() {
-        let sim = run();
+        let sim = run_to_end(ELECTION);
         let count = |kind| rows(&*sim, Filter { kind, ..Filter::default() }).len();
         let any = rows(&*sim, Filter::default());
         let life = rows(&*sim, Filter { all: true, ..Filter::default() });
@@ -375,7 +368,7 @@ mod tests {
 
     #[test]
     fn texts_computed_in_portions_are_the_same() {
-        let mut sim = run();
+        let mut sim = run_to_end(ELECTION);
         let all = sim.lines(0..u32::MAX);
         let shown: Vec<u32> = rows(&*sim, Filter::default());
         let mut words = EventText::default();
@@ -391,7 +384,7 @@ mod tests {
 
     #[test]
     fn what_is_looked_for_is_found_wherever_it_is() {
-        let mut sim = run();
+        let mut sim = run_to_end(ELECTION);
         let all = sim.lines(0..u32::MAX);
         let mut search = TextSearch::of("STARTS an election", Filter::default());
         let late = std::cell::Cell::new(false);
@@ -408,10 +401,8 @@ mod tests {
 
     #[test]
     fn a_search_goes_on_when_the_run_does() {
-        let scenario = Scenario::parse(ELECTION, catalogue::ALL).expect("a scenario");
-        let mut sim = scenario.start().expect("a run");
+        let mut sim = run_to(ELECTION, Time(500_000));
         let mut search = TextSearch::of("crashes", Filter::default());
-        sim.seek(Time(500_000)).expect("half a second");
         assert!(search.resume(&*sim, &|| false) && search.found().is_empty());
         sim.seek(Time(2_000_000)).expect("two seconds");
         assert!(search.resume(&*sim, &|| false));

@@ -160,13 +160,10 @@ fn list(names: &Names, nodes: &[NodeId], kind: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    use scenario::Scenario;
+    use crate::test_cluster::run_to;
 
     fn at(text: &str, ms: u64) -> Vec<String> {
-        let scenario = Scenario::parse(text, catalogue::ALL).expect("a scenario");
-        let mut sim = scenario.start().expect("a run");
-        sim.seek(Time(ms * 1_000)).expect("a moment");
+        let sim = run_to(text, Time(ms * 1_000));
         describe(sim.info(), sim.names(), (&sim.frame(), &sim.assess()), sim.now())
     }
 

@@ -1,8 +1,11 @@
-//! A small cluster for tests of pictures: servers and clients without a protocol.
+//! What tests of pictures share: a small cluster without a protocol, and the runs of scenarios.
 
 use super::layout::Layout;
 use kernel::ids::NodeId;
+use kernel::time::Time;
 use pattern::declare::{Arrangement, Diagram, Edge, Info, Outline, Role, Room, State, Tone};
+use run::Sim;
+use scenario::Scenario;
 
 /// The size of the stage on a desktop.
 pub const DESKTOP: (f64, f64) = (1096.0, 671.0);
@@ -68,4 +71,17 @@ pub fn groups(sizes: &[usize]) -> Vec<Vec<NodeId>> {
 /// The layout on a desktop.
 pub fn stage(servers: usize, clients: usize, groups: &[Vec<NodeId>]) -> Layout {
     Layout::of(&INFO, &roles(servers, clients), groups, DESKTOP)
+}
+
+/// The run of a scenario at its end.
+pub fn run_to_end(text: &str) -> Box<dyn Sim> {
+    run_to(text, Scenario::parse(text, catalogue::ALL).expect("a scenario").until)
+}
+
+/// The run of a scenario at a time.
+pub fn run_to(text: &str, at: Time) -> Box<dyn Sim> {
+    let scenario = Scenario::parse(text, catalogue::ALL).expect("a scenario");
+    let mut sim = scenario.start().expect("it starts");
+    sim.seek(at).expect("it runs");
+    sim
 }

@@ -346,9 +346,9 @@ fn blamed(properties: &[PropertyFrame]) -> Vec<RecordId> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::test_cluster::run_to;
 
     use run::Sim;
-    use scenario::Scenario;
 
     /// A write to the primary, followed by a read from a replica that lags behind.
     const FORGETFUL: &str = "faultline 1\npattern session clients=1 lag=600ms request_every=0ms\n\
@@ -358,9 +358,7 @@ mod tests {
     const RAFT: &str = "faultline 1\npattern raft clients=3 request_every=60ms\nseed 5\nuntil 3s\n";
 
     fn at(text: &str, ms: u64) -> (Box<dyn Sim>, HistoryChart) {
-        let scenario = Scenario::parse(text, catalogue::ALL).expect("a scenario");
-        let mut sim = scenario.start().expect("a run");
-        sim.seek(Time(ms * 1_000)).expect("a moment");
+        let sim = run_to(text, Time(ms * 1_000));
         let frame = sim.frame();
         let moment = (sim.position(), sim.now());
         let shown = HistoryChart::of(sim.history(), sim.records(), moment, &frame.properties);

@@ -8,11 +8,11 @@ use crate::drawing::colours::Owners;
 use crate::drawing::{Element, Item};
 use crate::figure::defects;
 use crate::geometry::Rect;
+use crate::test_cluster::run_to;
 use kernel::time::Time;
 use pattern::declare::{Diagram, Edge, State, Tone};
 use run::Sim;
 use run::entry::Setup;
-use scenario::Scenario;
 
 /// The side panel, a phone, a half of a comparison, a laptop, and an exported picture.
 const ROOMS: [(f64, f64); 5] = [
@@ -24,10 +24,7 @@ const ROOMS: [(f64, f64); 5] = [
 ];
 
 fn run(text: &str, until: Time) -> Box<dyn Sim> {
-    let scenario = Scenario::parse(&format!("faultline 1\n{text}"), catalogue::ALL).unwrap();
-    let mut sim = scenario.start().unwrap();
-    sim.seek(until).unwrap();
-    sim
+    run_to(&format!("faultline 1\n{text}"), until)
 }
 
 fn picture(sim: &dyn Sim, role: u8, room: (f64, f64)) -> MachinePicture {

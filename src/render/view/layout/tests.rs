@@ -47,14 +47,7 @@ fn every_layout() -> impl Iterator<Item = (String, Layout)> {
 
 /// Asserts that nothing overlaps or leaves the stage.
 fn assert_clear(name: &str, layout: &Layout) {
-    let stage = Rect { left: 0.0, top: 0.0, right: layout.size.0, bottom: layout.size.1 };
-    for a in layout.ids() {
-        assert!(stage.covers(layout.card(a)), "{name}: {a:?}");
-        for b in layout.ids().filter(|b| *b > a) {
-            let touch = layout.card(a).overlaps(layout.card(b));
-            assert!(!touch, "{name}: {a:?} and {b:?} overlap");
-        }
-    }
+    assert_eq!(topology::overlaps(layout), [""; 0], "{name}");
 }
 
 #[test]

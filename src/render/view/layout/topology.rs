@@ -81,7 +81,7 @@ fn hidden(layout: &Layout) -> Vec<String> {
 }
 
 /// The overlapping areas.
-fn overlaps(layout: &Layout) -> Vec<String> {
+pub(super) fn overlaps(layout: &Layout) -> Vec<String> {
     let stage = Rect { left: 0.0, top: 0.0, right: layout.size.0, bottom: layout.size.1 };
     let mut list = Vec::new();
     for (i, a) in layout.drawn.iter().enumerate() {

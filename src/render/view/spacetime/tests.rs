@@ -1,17 +1,10 @@
 //! Tests the diagrams of real runs.
 
 use super::*;
+use crate::test_cluster::run_to_end;
 
 use kernel::time::Time;
 use run::Sim;
-use scenario::Scenario;
-
-fn run(text: &str) -> Box<dyn Sim> {
-    let scenario = Scenario::parse(text, catalogue::ALL).expect("a scenario");
-    let mut sim = scenario.start().expect("it starts");
-    sim.seek(scenario.until).expect("it is short");
-    sim
-}
 
 fn diagram(sim: &dyn Sim, from: u64, to: u64) -> Diagram {
     let time_range = Window { from: Time(from * 1_000), to: Time(to * 1_000) };
@@ -26,7 +19,7 @@ const SPLIT: &str = "faultline 1\npattern raft\nseed k3f9\n\
 
 #[test]
 fn messages_lead_from_their_senders_lane_to_their_receivers_and_later() {
-    let sim = run(SPLIT);
+    let sim = run_to_end(SPLIT);
     let shown = diagram(&*sim, 0, 1_000);
     // Five servers, a client, and the actions from outside.
     assert_eq!((shown.lanes.len(), shown.hidden), (7, 0));
@@ -57,7 +50,7 @@ fn messages_lead_from_their_senders_lane_to_their_receivers_and_later() {
 
 #[test]
 fn a_message_under_way_at_an_edge_is_drawn_whole() {
-    let sim = run(SPLIT);
+    let sim = run_to_end(SPLIT);
     let all = diagram(&*sim, 0, 1_000);
     let arrow = all.arrows.iter().find(|it| it.fate == MessageEnd::Arrived && it.sent > 100);
     let arrow = arrow.expect("one that arrived");
@@ -73,7 +66,7 @@ fn a_message_under_way_at_an_edge_is_drawn_whole() {
 
 #[test]
 fn what_was_chosen_ties_events_and_arrows_alike() {
-    let sim = run(SPLIT);
+    let sim = run_to_end(SPLIT);
     let shown = diagram(&*sim, 0, 1_000);
     let leads = |event: &Event| event.mark == EventMark::Moved(Tone::Leading);
     let chosen = shown.events.iter().position(leads).expect("a leader");
@@ -101,7 +94,7 @@ fn what_was_chosen_ties_events_and_arrows_alike() {
 
 #[test]
 fn keys_walk_along_a_lane_and_along_messages() {
-    let sim = run(SPLIT);
+    let sim = run_to_end(SPLIT);
     let shown = diagram(&*sim, 0, 1_000);
     let leads = |event: &Event| event.mark == EventMark::Moved(Tone::Leading);
     let leader = shown.events.iter().position(leads).expect("a leader");
@@ -121,19 +114,11 @@ fn keys_walk_along_a_lane_and_along_messages() {
 }
 
 #[test]
-fn many_messages_are_thinned_and_many_nodes_are_chosen_from() {
-    let text = "faultline 1\npattern raft nodes=99\nseed 1\nat 0.5s crash n42\nuntil 1.2s\n";
-    let scenario = Scenario::parse(text, catalogue::ALL);
-    // Raft allows nine nodes at most.
-    let sim = match scenario {
-        Ok(_) => run(text),
-        Err(_) => run(&text.replace("=99", "=9").replace("n42", "n4")),
-    };
+fn many_messages_are_thinned_and_many_lanes_fit() {
+    let sim =
+        run_to_end("faultline 1\npattern raft nodes=9\nseed 1\nat 0.5s crash n4\nuntil 1.2s\n");
     let shown = diagram(&*sim, 0, 1_200);
     assert!(shown.arrows.len() < 1_400, "{}", shown.arrows.len());
-    if sim.roles().len() > 30 {
-        assert!(shown.hidden > 0 && shown.lanes.iter().any(|it| it.node == Some(NodeId(42))));
-    }
     let ends = shown.lanes.last().map_or(0.0, |it| it.y + it.pitch / 2.0);
     assert!(ends <= 380.0 - BOTTOM + 1e-6);
 }
@@ -141,7 +126,7 @@ fn many_messages_are_thinned_and_many_nodes_are_chosen_from() {
 #[test]
 fn some_members_of_a_node_group_are_drawn() {
     let text = "faultline 1\npattern sharding\nseed 1\nuntil 2s\n";
-    let sim = run(text);
+    let sim = run_to_end(text);
     let records = sim.records();
     let source = Source {
         records,

@@ -160,14 +160,13 @@ pub fn verdicts_of(assessments: &[Assessment], labels: &Labels) -> Vec<Verdict> 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::test_cluster::run_to_end;
     use kernel::ids::Names;
     use scenario::Scenario;
 
     /// The verdicts at the end of a scenario, and the names of all nodes.
     fn final_verdicts(text: &str) -> (Vec<Verdict>, Names) {
-        let scenario = Scenario::parse(text, catalogue::ALL).expect("a valid scenario");
-        let mut sim = scenario.start().expect("it starts");
-        sim.seek(scenario.until).expect("it ends");
+        let sim = run_to_end(text);
         (verdicts_of(&sim.assess(), sim.labels()), sim.names().clone())
     }
 

@@ -6,8 +6,7 @@ use scenario::stories::stories;
 
 use super::Diagram;
 use crate::architecture::plan::{Folding, Layout, NARROW};
-use crate::architecture::readings::Readings;
-use crate::architecture::scene::{self, Item, Overlay};
+use crate::architecture::scene::Item;
 use crate::drawing::{Element, Text};
 use crate::geometry::{Point, Rect, point};
 
@@ -33,14 +32,6 @@ pub(super) fn designs() -> Vec<Scenario> {
     all
 }
 
-/// A diagram soon after its first action.
-fn items(diagram: &Diagram) -> Vec<Item> {
-    let frame = diagram.sim.frame();
-    let readings = Readings::of(&diagram.architecture, &*diagram.sim, &frame);
-    let overlay = Overlay { verdicts: &diagram.verdicts(), ..Overlay::default() };
-    scene::draw(&diagram.plan, &readings, &diagram.details, &overlay, &diagram.marks)
-}
-
 fn texts(items: &[Item]) -> Vec<&Text> {
     let elements = items.iter().flat_map(|item| &item.elements);
     elements.filter_map(Element::as_text).collect()
@@ -63,7 +54,7 @@ fn each_stage_shows_the_whole_design_without_overlaps() {
                 flaws.push(format!("{place}: scaled to {}", stage.0 / width));
             }
 
-            let items = items(&diagram);
+            let items = diagram.items();
             let texts = texts(&items);
             let whole = Rect::spanned(Point::default(), point(width, height)).grown(1.0);
             let cards = diagram.plan.cards.iter().map(|card| card.area);

@@ -1,18 +1,14 @@
 //! Tests causes and effects in real runs, and compares them with the plain definition.
 
 use super::*;
+use crate::test_cluster::run_to_end;
 
 use kernel::time::Time;
 use run::Sim;
-use scenario::Scenario;
 
 /// Runs a scenario of Raft to its end.
 fn run(lines: &str) -> Box<dyn Sim> {
-    let text = format!("faultline 1\npattern raft\nseed k3f9\n{lines}");
-    let scenario = Scenario::parse(&text, catalogue::ALL).expect("a scenario");
-    let mut sim = scenario.start().expect("it starts");
-    sim.seek(scenario.until).expect("it is short");
-    sim
+    run_to_end(&format!("faultline 1\npattern raft\nseed k3f9\n{lines}"))
 }
 
 fn whole(records: &Records) -> Range<u32> {

@@ -49,23 +49,19 @@ impl StateRow {
 impl PropertyRow {
     /// What a frame says about a property.
     pub fn of(property: &PropertyFrame) -> PropertyRow {
-        let (status, why, breach) = match &property.status {
-            PropertyStatus::Holds => ("holds", None, None),
-            PropertyStatus::Pending(awaited) => ("not yet", Some(awaited.as_str()), None),
-            PropertyStatus::Stuck { awaited, .. } => ("stuck", Some(awaited.as_str()), None),
+        let (status, why, at, breach) = match &property.status {
+            PropertyStatus::Holds => ("holds", None, None, None),
+            PropertyStatus::Pending(awaited) => ("not yet", Some(awaited), None, None),
+            PropertyStatus::Stuck { awaited, since } => {
+                ("stuck", Some(awaited), Some(since.0), None)
+            }
             PropertyStatus::Violated(breach) => {
                 let status = match property.limit {
                     Some(_) => "known limit",
                     None if property.beyond => "outside its claims",
                     None => "violated",
                 };
-                (status, Some(breach.why.as_str()), Some(breach))
-            }
-        };
-        let since = match property.status {
-            PropertyStatus::Stuck { since, .. } => Some(since.0),
-            PropertyStatus::Holds | PropertyStatus::Pending(_) | PropertyStatus::Violated(_) => {
-                None
+                (status, Some(&breach.why), Some(breach.at.0), Some(breach))
             }
         };
 
@@ -74,8 +70,8 @@ impl PropertyRow {
             name: property.name,
             source: property.source,
             standing: status,
-            why: why.map(String::from),
-            at: breach.map(|breach| breach.at.0).or(since),
+            why: why.cloned(),
+            at,
             record: breach.map(|breach| breach.record.0),
             blame: breach
                 .map_or_else(Vec::new, |breach| breach.blame.iter().map(|id| id.0).collect()),

@@ -2,6 +2,7 @@
 //!
 //! A list never shrinks, and covers no card or other list. Where room is short it wraps, or moves away on a leader line.
 
+use super::plan::curve::meets;
 use crate::drawing::{Colour, Element, Font, Path, Text};
 use crate::geometry::{Point, Rect, along, crossing, point, polyline};
 
@@ -201,8 +202,4 @@ fn around(anchor: Point, size: Point, gap: f64) -> impl Iterator<Item = Rect> {
         let touching = anchor + point(side.x * size.x, side.y * size.y) * 0.5;
         Rect::around(touching + side.unit() * gap, size.x, size.y)
     })
-}
-
-fn meets(line: &[Point], area: Rect) -> bool {
-    line.windows(2).any(|leg| area.meets(leg[0], leg[1]))
 }

@@ -32,7 +32,7 @@ use scale::Scale;
 use state_counts::StateCounts;
 
 /// The history of a run, prepared for drawing.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Timeline {
     lanes: Vec<Lane>,
     /// The node groups, each with its own lane.
@@ -106,14 +106,8 @@ impl Timeline {
     pub fn new(nodes: usize) -> Timeline {
         Timeline {
             lanes: vec![Lane::default(); nodes],
-            state_counts: Vec::new(),
             counted_in: vec![None; nodes],
-            moments: Vec::new(),
-            violations: 0,
-            impairments: ImpairedPeriods::default(),
-            kinds: MessageKinds::default(),
-            checked: 0,
-            first: Vec::new(),
+            ..Timeline::default()
         }
     }
 

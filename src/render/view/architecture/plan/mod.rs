@@ -14,7 +14,7 @@
 //! Only a narrow stage has another arrangement, which is `upright`.
 
 mod condense;
-mod curve;
+pub(super) mod curve;
 mod detour;
 mod drops;
 mod folding;

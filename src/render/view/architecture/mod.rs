@@ -16,7 +16,6 @@ mod line;
 pub mod marks;
 mod messages;
 pub(crate) mod name;
-pub mod notes;
 pub mod plan;
 pub mod readings;
 pub mod replicas;

@@ -229,6 +229,13 @@ pub fn clamp(number: f64, low: f64, high: f64) -> f64 {
     number.min(high).max(low)
 }
 
+/// The common area of two rectangles.
+pub(crate) fn shared(a: Rect, b: Rect) -> f64 {
+    let width = a.right.min(b.right) - a.left.max(b.left);
+    let height = a.bottom.min(b.bottom) - a.top.max(b.top);
+    width.max(0.0) * height.max(0.0)
+}
+
 /// Converts a length to an integer with the same order, for sorting.
 pub fn rank(length: f64) -> u64 {
     let bits = length.to_bits();

@@ -7,10 +7,9 @@ mod route;
 
 use crate::drawing::{Colour, Font};
 use crate::explanation::{Arrow, Event, Place};
-use crate::geometry::{Point, Rect, along, nearest_on, point};
+use crate::geometry::{Point, Rect, along, nearest_on, point, shared};
 use crate::layout::Layout;
 use crate::layout::places::side_tags;
-use crate::stage::bubble::shared;
 use crate::stage::flight::is_visible;
 use kernel::ids::NodeId;
 use kernel::order::by_key;

@@ -6,8 +6,8 @@ pub mod svg;
 
 use crate::geometry::{Point, Rect, point};
 use crate::shape::Anchor;
-use crate::stage::bubble;
 use crate::text::decimal::tenths;
+use crate::text::wrap;
 use kernel::ids::NodeId;
 
 /// Something in a picture: elements that appear, move and change together.
@@ -167,7 +167,7 @@ impl Font {
             'w' | '+' | '×' | '~' => 0.83,
             'A'..='Z' => 0.72,
             c if c.is_ascii() => 0.63,
-            c => [0.0, 0.68, 1.0][bubble::width(c.encode_utf8(&mut [0; 4]))],
+            c => [0.0, 0.68, 1.0][wrap::width(c.encode_utf8(&mut [0; 4]))],
         };
         text.chars().map(of).sum::<f64>() * self.size * if self.is_bold { 1.13 } else { 1.0 }
     }
@@ -185,8 +185,7 @@ impl Font {
 
     /// Breaks a text into lines that fit.
     pub fn wrap(self, text: &str, room: f64) -> Vec<String> {
-        let widths =
-            (1..=bubble::width(text).max(1)).rev().map(|columns| bubble::wrap(text, columns));
+        let widths = (1..=wrap::width(text).max(1)).rev().map(|columns| wrap::wrap(text, columns));
         let mut fitting = widths.filter(|lines| lines.iter().all(|it| self.width(it) <= room));
         fitting.next().unwrap_or_default()
     }

@@ -3,12 +3,11 @@
 //! A bubble covers no node if there is space elsewhere, its line crosses no other node, and bubbles
 //! never overlap.
 
-use std::borrow::Cow;
-
-use crate::geometry::{Point, Rect, clamp, crossing, nearest_on, point};
+use crate::geometry::{Point, Rect, clamp, crossing, nearest_on, point, shared};
 use crate::layout::Layout;
 use crate::layout::formation::TIMER_GAP;
 use crate::stage::impairments::ImpairmentKind;
+use crate::text::wrap::{width, wrap};
 use kernel::ids::NodeId;
 
 /// A positioned bubble.
@@ -292,13 +291,6 @@ fn leads_through((a, b): (Point, Point), rect: Rect) -> bool {
         || [(p, q), (q, r), (r, s), (s, p)].iter().any(|it| crossing(it.0, it.1, a, b).is_some())
 }
 
-/// The common area of two rectangles.
-pub(crate) fn shared(a: Rect, b: Rect) -> f64 {
-    let width = a.right.min(b.right) - a.left.max(b.left);
-    let height = a.bottom.min(b.bottom) - a.top.max(b.top);
-    width.max(0.0) * height.max(0.0)
-}
-
 /// The numbers of columns to try: the best-looking one first, then wider ones for flat bubbles.
 fn shapes(words: &str, stage: f64) -> Vec<usize> {
     let [few, many, narrow] = COLUMNS;
@@ -320,73 +312,6 @@ fn shapes(words: &str, stage: f64) -> Vec<usize> {
         }
     }
     shapes
-}
-
-/// The number of columns of a text: CJK characters and emoji take two.
-pub fn width(text: &str) -> usize {
-    text.chars().map(columns_of).sum()
-}
-
-fn columns_of(c: char) -> usize {
-    match u32::from(c) {
-        // Combining characters take no space.
-        0x300..=0x36f | 0x1f3fb..=0x1f3ff => 0,
-        _ if run::syntax::joins(c) => 0,
-        0x1100..=0x115f
-        | 0x2600..=0x27bf
-        | 0x2e80..=0xa4cf
-        | 0xac00..=0xd7a3
-        | 0xf900..=0xfaff
-        | 0xfe30..=0xfe6f
-        | 0xff00..=0xff60
-        | 0x1f000..=0x1faff
-        | 0x20000..=0x3fffd => 2,
-        _ => 1,
-    }
-}
-
-/// Breaks a text into lines with at most this many columns: between words if possible, otherwise
-/// within a word, but never within a character that consists of several code points.
-pub fn wrap(words: &str, columns: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for word in &with_units(words) {
-        let room = lines.last().map_or(0, |line| columns.saturating_sub(width(line) + 1));
-        if room >= width(word)
-            && let Some(line) = lines.last_mut()
-        {
-            line.push(' ');
-            line.push_str(word);
-            continue;
-        }
-        let mut line = String::new();
-        let mut joined = false;
-        for c in word.chars() {
-            let free = columns_of(c) == 0 || joined;
-            if !free && width(&line) + columns_of(c) > columns {
-                lines.push(std::mem::take(&mut line));
-            }
-            line.push(c);
-            joined = c == '\u{200d}';
-        }
-        lines.push(line);
-    }
-    lines
-}
-
-/// The words of a text. A duration such as `7 s` is one word, so that no line begins with its unit.
-fn with_units(text: &str) -> Vec<Cow<'_, str>> {
-    let mut words: Vec<Cow<str>> = Vec::new();
-    for word in text.split_whitespace() {
-        let is_unit =
-            matches!(word.trim_end_matches(['.', ',', ';', ':', ')']), "ms" | "s" | "min");
-        match words.last_mut() {
-            Some(number) if is_unit && number.ends_with(|c: char| c.is_ascii_digit()) => {
-                *number = format!("{number} {word}").into();
-            }
-            _ => words.push(word.into()),
-        }
-    }
-    words
 }
 
 #[cfg(test)]

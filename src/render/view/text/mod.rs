@@ -4,6 +4,7 @@
 
 pub mod decimal;
 pub mod markdown;
+pub(crate) mod wrap;
 
 use decimal::decimal;
 use kernel::ids::{Names, NodeId};

@@ -98,24 +98,3 @@ fn many_bubbles_lie_beside_each_other() {
     let placed: Vec<_> = nodes.into_iter().zip(bubbles).collect();
     assert_eq!(wrong(&layout, &placed), Vec::<String>::new());
 }
-
-#[test]
-fn words_are_broken_between_words_and_only_long_ones_within() {
-    assert_eq!(wrap("one two three", 7), ["one two", "three"]);
-    assert_eq!(wrap("an extraordinarily long one", 10), ["an", "extraordin", "arily long", "one"]);
-    assert!(wrap("  ", 5).is_empty());
-}
-
-#[test]
-fn what_is_drawn_as_one_sign_is_never_broken() {
-    let firefighter = "\u{1f469}\u{1f3fd}\u{200d}\u{1f692}";
-    assert_eq!(width(firefighter), 4, "at least what it takes");
-    let lines = wrap(&firefighter.repeat(3), 4);
-    assert_eq!(lines, [firefighter, firefighter, firefighter]);
-    assert_eq!(width("分散"), 4);
-}
-
-#[test]
-fn a_duration_stays_on_one_line() {
-    assert_eq!(wrap("down for 7 s, and then up", 10), ["down for", "7 s, and", "then up"]);
-}

@@ -31,16 +31,10 @@ enum Form {
     Number,
 }
 
-/// The parts of a label: `charge` and `, timeout ×3`.
-pub(super) struct Wording<'a> {
-    pub name: &'a str,
-    pub suffix: String,
-}
-
 /// The labels of one line, and a remark below them, which may be empty.
 pub(super) struct List<'a> {
     pub line: &'a [Point],
-    pub entries: Vec<Wording<'a>>,
+    pub entries: Vec<&'a str>,
     pub remark: &'a str,
 }
 
@@ -83,12 +77,11 @@ impl Label {
     }
 }
 
-impl Wording<'_> {
-    fn rows(&self, form: Form) -> Vec<String> {
-        let whole = format!("{}{}", self.name, self.suffix);
-        let text = match form {
-            Form::Whole => whole,
-            Form::Wrapped => whole.replace(", ", ",\n"),
+impl Form {
+    fn rows(self, text: &str) -> Vec<String> {
+        let text = match self {
+            Form::Whole => text.into(),
+            Form::Wrapped => text.replace(", ", ",\n"),
             Form::Number => String::new(),
         };
         text.lines().map(String::from).collect()
@@ -101,7 +94,7 @@ impl List<'_> {
         let mut labels = Vec::new();
         let mut size = Point::default();
         for (count, entry) in (1..).zip(&self.entries) {
-            let mut rows = entry.rows(form);
+            let mut rows = form.rows(entry);
             if count == self.entries.len() && form != Form::Number && !self.remark.is_empty() {
                 rows.push(self.remark.into());
             }

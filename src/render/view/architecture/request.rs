@@ -6,7 +6,7 @@ use language::flow::{Flow, Hop, HopKind};
 use pattern::architecture::Architecture;
 
 use super::gesture::Grip;
-use super::labels::{INDENT, List, Room, Wording};
+use super::labels::{INDENT, List, Room};
 use super::name;
 use super::plan::{Card, Plan, Route};
 use super::scene::{Item, Subject};
@@ -167,9 +167,7 @@ impl Surroundings {
         for LitLine { points, captions } in
             self.lines.iter().filter(|line| !line.captions.is_empty())
         {
-            let entries = (captions.iter().take(MOST_STEPS))
-                .map(|caption| Wording { name: &caption.text, suffix: String::new() })
-                .collect();
+            let entries = captions.iter().take(MOST_STEPS).map(|caption| &*caption.text).collect();
             let remark = match captions.len().saturating_sub(MOST_STEPS) {
                 0 => String::new(),
                 more => format!("+{more} more"),

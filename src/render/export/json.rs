@@ -25,24 +25,6 @@ pub fn object(
     out.write_all(b"}")
 }
 
-/// Writes an array; `each` writes an item.
-pub fn array<T>(
-    out: &mut dyn Write,
-    items: impl IntoIterator<Item = T>,
-    mut each: impl FnMut(&mut dyn Write, T) -> io::Result<()>,
-) -> io::Result<()> {
-    let mut open: &[u8] = b"[";
-    for item in items {
-        out.write_all(open)?;
-        each(out, item)?;
-        open = b",";
-    }
-    if open == b"[" {
-        out.write_all(open)?;
-    }
-    out.write_all(b"]")
-}
-
 /// Writes a string.
 pub fn text(out: &mut dyn Write, text: &str) -> io::Result<()> {
     value(out, text)
@@ -88,9 +70,17 @@ impl Object<'_> {
         &mut self,
         name: &str,
         items: impl IntoIterator<Item = T>,
-        each: impl FnMut(&mut dyn Write, T) -> io::Result<()>,
+        mut each: impl FnMut(&mut dyn Write, T) -> io::Result<()>,
     ) -> io::Result<()> {
-        array(self.field(name)?, items, each)
+        let out = self.field(name)?;
+        out.write_all(b"[")?;
+        for (index, item) in items.into_iter().enumerate() {
+            if index > 0 {
+                out.write_all(b",")?;
+            }
+            each(out, item)?;
+        }
+        out.write_all(b"]")
     }
 
     /// Writes the name of a field. The caller has to write its value.

@@ -15,9 +15,8 @@ const TESTS: [&str; 7] = [
 ];
 
 /// The filters of the sweeps.
-const SWEEPS: [&str; 12] = [
+const SWEEPS: [&str; 11] = [
     "every_story_begins_soon_and_comes_to_its_point",
-    "a_users_note_covers_no_node_in_any_story",
     "the_guides_can_be_followed",
     "each_short_help_fits_a_screen_and_its_examples_run",
     "damaged_examples_are_refused_in_a_sentence_or_give_designs",

@@ -77,7 +77,6 @@ impl Pane {
             unfolded: diagram.unfolded.and_then(|it| diagram.card_of(it)),
             has_messages: has_messages && !is_on_canvas,
             is_drawing: is_on_canvas,
-            ..Overlay::default()
         };
         let readings = Readings::of(&diagram.architecture, self.session.sim(), &frame);
         // A search dims the diagram in its own way.

@@ -64,8 +64,6 @@ pub struct Overlay<'a> {
     pub focus: &'a [usize],
     /// The card whose replicas are unfolded.
     pub unfolded: Option<usize>,
-    /// The bubbles of notes. The metrics of an edge give way to them.
-    pub bubbles: &'a [Rect],
     /// Whether the messages in flight are drawn.
     pub has_messages: bool,
     /// Whether the design is shown without what its run has measured.
@@ -340,10 +338,7 @@ impl Scene<'_> {
         };
         let arrow = route::arrow(flow, &traffic, colour, self.plan.density);
         // The steps of a request take the place of the metrics, unless these show trouble.
-        let is_covered = self.request.is_some() && colour != Colour::Fault
-            || route
-                .label
-                .is_some_and(|room| self.overlay.bubbles.iter().any(|it| it.overlaps(room)));
+        let is_covered = self.request.is_some() && colour != Colour::Fault;
 
         let spelled = assumed.filter(|_| self.details.has_few_assumptions());
         let has_metrics = !is_covered && signs.pills.is_empty();

@@ -1,6 +1,5 @@
 //! Computes what is drawn on a layout, and what gestures on it mean.
 
-pub mod bubble;
 pub mod captions;
 pub mod culprits;
 pub mod flight;

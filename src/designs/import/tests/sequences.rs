@@ -5,8 +5,8 @@ use proptest::prelude::*;
 use proptest::sample::select;
 
 use super::guarantees::{breach, config};
-use super::{assert_phrases, sound, survives, unmarked};
-use crate::{File, Options, Report, import_files};
+use super::{assert_phrases, code, imported, sound, survives, unmarked};
+use crate::{Options, Report};
 
 /// Imports statements that are separated by `|`. The design, without comments and work, must have each phrase.
 #[track_caller]
@@ -14,9 +14,7 @@ fn drawn(statements: &str, phrases: &[&str]) -> Report {
     let text = format!("sequenceDiagram\n{}", statements.replace('|', "\n"));
     let report = sound(&text, &Options::default());
     let design = unmarked(&report.scenario).replace("work 2..5ms", "").replace(';', " ");
-    let words =
-        design.lines().filter_map(|line| line.split('#').next()).flat_map(str::split_whitespace);
-    let code = Vec::from_iter(words).join(" ").replace("try:", "try").replace("else:", "else");
+    let code = code(&design).replace("try:", "try").replace("else:", "else");
     assert_phrases(&Report { scenario: code, ..report.clone() }, phrases);
     report
 }
@@ -172,6 +170,11 @@ fn a_consumer_fails_only_if_it_asks_for_the_event_again() {
 }
 
 #[test]
+fn a_client_that_gets_a_response_has_asked() {
+    drawn("Shop->>DB: load|Shop-->>Client: 200", &["do shop.handle", "request is added", "!send"]);
+}
+
+#[test]
 fn each_flow_has_a_load() {
     drawn(
         "Kafka->>Pay: OrderPlaced|Pay->>Kafka: PaymentMade|Kafka->>Pay: OrderCancelled|loop every 2s|Sweeper->>DB: delete|end",
@@ -217,6 +220,40 @@ const SHAPES: &str = "\
     Shop->>Channel: write job|Mail->>Channel: read job|Mail->>DB: save => on channel.write: write db => !of their own
     Queue->>Mail: job|Mail->>DB: save|alt error|Mail-->>Queue: nack|Queue->>DLQ: lost|end => else publish dlq.lost => !lost fail => in place of
     Shop->>SQS: audit|Splunk->>SQS: poll => one end is left out: Splunk → SQS => !“poll”
+    loop Retry up to 5 times|Shop->>Pay: a|end => retries=5
+    loop retry, at most 5 attempts|Shop->>Pay: a|end => retries=4
+    loop retry 4x on conflict|Shop->>Pay: a|end => retries=4
+    loop retry on 503|Shop->>Pay: a|end => retries=2
+    loop 30 tries|Shop->>Pay: a|end => retries=10 => fewer retries than are drawn
+    Shop->>Pay: a|alt timeout|loop retry 3 times|Shop->>Pay: retry it|end|Shop-->>User: 504|end => try pay.a else fail => retries=3 => !pay.it
+    Shop->>Pay: charge card|Shop->>Pay: b|Shop->>Pay: Retry the charge => pay.charge-card pay.b pay.charge-card
+    loop retry|Shop->>Pay: a|opt 500|Pay-->>Shop: error|end|end|opt all retries failed|Shop-->>User: 502|end => try pay.a else fail => !50%
+    Shop->>SNS: publish sold|SNS->>SQS: fan out|SQS->>Mail: trigger|Mail->>DB: save => on sns.sold: write db => stands for: SNS, SQS => !of their own => !as they are drawn
+    Shop->>SQS: sold|Mail->>SQS: poll (long)|SQS-->>Mail: batch|Mail->>DB: save => service mail on sqs.sold: write db store => !as they are drawn
+    Mail->>SQS: receive|SQS-->>Mail: OrderPaid|Mail->>DB: save => service mail on sqs.order-paid: write db broker
+    Shop->>Queue: render|Queue->>Pdf: render|Pdf->>Queue: completion|Queue->>Shop: render completed => on queue.completion
+    Shop->>Pay: a|alt ok|Mail->>Queue: status sent|else timeout|Shop->>Queue: retry later|Queue->>Shop: ask for status|end => on queue.retry-later
+    Shop->>Redis: GET price|Redis-->>Shop: 12|Shop->>Redis: enqueue mail|Mail->>Redis: fetch next job|Mail->>Redis: SET done => read redis-values publish redis.mail => on redis.mail: write redis-values => cache redis-values like=redis => fail separately
+    Shop->>Cache: find|Cache->>Pay: load|Pay-->>Cache: price => service cache on find: pay.load
+    Shop->>Warehouse: gRPC reserve => warehouse.grpc-reserve
+    Shop->>Alertmanager: alert|Alertmanager->>Pager: page => on alert: pager.page
+    Shop->>SNS: sold|SNS->>SQS: sold|SQS->>DB: insert => service sqs on sns.sold: write db
+    Shop->>DB: find|alt found|Shop-->>User: row|else not found|Shop->>DB: insert|Shop-->>User: row|end => write db if 50% => !reject
+    Shop->>Pay: a|alt limit exhausted|Shop-->>User: 429|else pay is down|Shop->>Log: b|end => try pay.a else log.b => reject if 5%
+    Shop->>Redis: lock|alt locked|Shop->>DB: save|else Redis is down|Shop->>DB: insert|DB-->>Shop: conflict|end => redis else write db
+    Shop->>Pay: a|alt pay failed|Shop->>Log: b|else pay timeout|Shop->>Fax: c|end => takes one by chance: “pay failed” and “pay timeout”
+    Shop->>DB: BEGIN|Shop->>DB: reset counter|Shop->>Redis: acquire lease|Shop->>DB: get lock => write db write db write redis read db
+    Shop->>Bot: ask|Bot->>Shop: typing|Bot->>DB: load|Bot->>Shop: send reply => on ask: shop.typing read db => !send read
+    Shop->>Stock: hold|Shop->>Pay: a|Pay-->>Shop: declined|Shop->>Stock: release => try pay.a else stock.release fail
+    Shop->>Pay: a|alt ok|Shop->>DB: save|else timeout|Shop->>Log: find duplicate|end => else log.find-duplicate return
+    Queue->>Mail: job|Mail-->>Queue: seen before => !queue.seen => acknowledgements: “seen before”
+    Queue->>Mail: job|alt new|Mail->>DB: save|else duplicate|Mail-->>Queue: Acknowledge|end => !reject
+    Shop->>Queue: enqueue OrderPaid message|Shop->>Queue: enqueue StockLow message|Mail->>Queue: dequeue OrderPaid => service mail on queue.order-paid
+    Shop->>API: pay|API->>Stripe: charge|Stripe->>API: webhook|API->>User: e-mail => send api.webhook => API → User
+    alt slow|Shop-->>User: 202|Shop->>Pay: later|else|Shop->>Pay: now|end => send pay.later => pay.now => !send pay.now
+    Shop->>API: order|API->>Shop: token => responses: “token” (API → Shop)
+    Shop->>API: order|API->>Shop: token|Shop-->>API: here => on order: shop.token
+    Queue->>Mail: job|alt new|Mail->>DB: save|else duplicate|Mail-->>Queue: already done|end => return if 5% write db
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]
@@ -228,8 +265,9 @@ fn each_shape_is_modelled_or_named_in_a_remark() {
 
 fn statement() -> impl Strategy<Value = String> {
     let words = |list: &'static str| select(Vec::from_iter(list.split('|')));
-    let participant = || words("User|Web|Shop|Shop|Pay|Pay|Stripe|DB|Redis|Kafka|Grafana");
-    let text = words("get|save|ok|error|404|503|refund|timeout 100ms|ack|consume|");
+    let participant = || words("User|Web|Shop|Shop|Pay|Pay|Stripe|DB|Redis|Kafka|SQS|Grafana");
+    let text =
+        words("get|save|ok|error|404|503|refund|timeout 100ms|ack|consume|enqueue|retry it|");
     let message = (participant(), words("->>|->>|-->>|-)|--x"), participant(), text);
     let fragment = (
         words("alt|alt|opt|else|else|loop|par|break|critical"),
@@ -248,7 +286,7 @@ proptest! {
     #[test]
     fn any_sequence_keeps_its_promises(statements in vec(statement(), 0..50)) {
         let text = format!("sequenceDiagram\nUser->>Shop: buy\n{}", statements.join("\n"));
-        match import_files(&[File::new("", &*text)], &Options::default(), &|_| None) {
+        match imported(&[&text], &Options::default()) {
             Ok(report) => prop_assert_eq!(breach(&report, &[]), None, "{}\n{}", text, report.scenario),
             Err(sentence) => prop_assert!(sentence.contains("no service"), "{text}\n{sentence}"),
         }

@@ -254,6 +254,9 @@ const SHAPES: &str = "\
     Shop->>API: order|API->>Shop: token => responses: “token” (API → Shop)
     Shop->>API: order|API->>Shop: token|Shop-->>API: here => on order: shop.token
     Queue->>Mail: job|alt new|Mail->>DB: save|else duplicate|Mail-->>Queue: already done|end => return if 5% write db
+    Shop->>Pay: a|Pay->>Stripe: b|Stripe->>Shop: close => responses: “close” (Stripe → Shop)
+    Shop->>Pay: a|Pay->>Fax: b|Fax->>Shop: announce success => responses: “announce success”
+    Mail->>Hub: listen|Shop-)Hub: post|Hub-->>Mail: news => last call to their sender: “news”
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

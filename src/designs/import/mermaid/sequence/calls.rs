@@ -39,6 +39,8 @@ pub struct Frame<'a> {
     pub path: Path<'a>,
     /// Whether its caller, or one that waits for that, has already responded.
     pub is_late: bool,
+    /// A response of its participant to an earlier call, drawn while this one is open.
+    pub overtaken_by: Option<&'a Message>,
 }
 
 /// What happens in a frame.
@@ -197,6 +199,7 @@ impl<'a> Walker<'a, '_> {
             let is_other = latest > waited_for && self.callers(latest).all(|at| at != waited_for);
             if is_other && !self.state.responded.contains(&latest) {
                 self.state.current[from] = latest;
+                self.frames[latest].overtaken_by.get_or_insert(message);
             }
         } else if sender == Kind::Broker && receiver.is_service() {
             self.deliver(from, to, message);

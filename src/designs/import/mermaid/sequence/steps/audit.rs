@@ -20,6 +20,7 @@ const LEFT_OUT: &str = "The design does not send these messages as they are draw
 const SOLID: &str = "Solid arrows back to a caller that waits are taken for responses";
 const ACKNOWLEDGED: &str = "These messages to a broker are taken for acknowledgements";
 const SECOND: &str = "These messages follow a response, and are taken for a part of it";
+const OVERTAKING: &str = "These responses do not wait for the last call to their sender";
 const EARLY: &str = "These calls are made earlier than they are drawn";
 const LATE: &str = "These calls are drawn after the response, but it waits for them";
 const UNORDERED: &str = "These calls follow the response, and do not wait for the call before them";
@@ -50,6 +51,7 @@ impl<'a> Builder<'a> {
         let mut known = BTreeSet::new();
         for (at, frame) in frames.iter().enumerate() {
             self.check_responses(frame, &frame.nodes, false, &mut known);
+            frame.overtaken_by.inspect(|response| self.note(OVERTAKING, self.cite(response)));
             let Some(root) = frame.caller.or(frame.message.and(Some(at))) else { continue };
             if frames[root].caller.is_none() && self.drafts[root].is_some() {
                 if self.drafts.iter().any(Option::is_none) {
@@ -208,8 +210,12 @@ impl<'a> Builder<'a> {
                     continue;
                 }
                 known.insert(*message);
-                let is_plain = message.seems_response() || matches!(to, Kind::Load | Kind::Broker);
-                if from.is_service() && (is_second || !is_plain) {
+                // Words such as `report success` also begin calls, so only the caller itself is surely answered.
+                let is_direct = frame.message.is_some_and(|call| call.from == message.to);
+                let is_plain = message.is_dotted
+                    || matches!(to, Kind::Load | Kind::Broker)
+                    || is_direct && (message.seems_response() || from.is_passive());
+                if from != Kind::Load && (is_second || !is_plain) {
                     self.note(if is_second { SECOND } else { SOLID }, self.cite(message));
                 }
                 if to == Kind::Broker && !is_acknowledgement(&message.text) {

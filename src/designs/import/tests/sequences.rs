@@ -257,6 +257,8 @@ const SHAPES: &str = "\
     Shop->>Pay: a|Pay->>Stripe: b|Stripe->>Shop: close => responses: “close” (Stripe → Shop)
     Shop->>Pay: a|Pay->>Fax: b|Fax->>Shop: announce success => responses: “announce success”
     Mail->>Hub: listen|Shop-)Hub: post|Hub-->>Mail: news => last call to their sender: “news”
+    Shop->>Pay: a|Pay->>Fax: b|alt fax fails|Pay-->>Shop: error|end|Shop-->>User: receipt => in place of these responses: “receipt” (Shop → User) after “fax fails”
+    Shop->>Pay: a|alt pay fails|Shop-->>User: sorry|Shop->>Log: undo|end|Shop-->>User: 200 => !in place of
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

@@ -8,7 +8,7 @@ use std::ptr::from_ref;
 use kernel::action::Ppm;
 
 use super::{Branch, Builder, Fragment, Frame, Item, LOOKAHEAD, Message, Node, Operator, Outcome};
-use super::{messages, quoted};
+use super::{Decision, messages, quoted};
 use crate::graph::{Act, Step, Target};
 use crate::kind::Kind;
 use crate::mermaid::sequence::{calls::fork, wording::is_acknowledgement};
@@ -21,6 +21,7 @@ const SOLID: &str = "Solid arrows back to a caller that waits are taken for resp
 const ACKNOWLEDGED: &str = "These messages to a broker are taken for acknowledgements";
 const SECOND: &str = "These messages follow a response, and are taken for a part of it";
 const OVERTAKING: &str = "These responses do not wait for the last call to their sender";
+const FAILED: &str = "The design answers with an error in place of these responses";
 const EARLY: &str = "These calls are made earlier than they are drawn";
 const LATE: &str = "These calls are drawn after the response, but it waits for them";
 const UNORDERED: &str = "These calls follow the response, and do not wait for the call before them";
@@ -74,7 +75,7 @@ impl<'a> Builder<'a> {
         for message in messages(items).filter(|it| !known.contains(&from_ref(*it))) {
             self.note(LEFT_OUT, self.cite(message));
         }
-        self.check_fragments(items);
+        self.check_fragments(items, &[]);
     }
 
     pub(super) fn note(&mut self, head: &'static str, item: String) {
@@ -227,9 +228,11 @@ impl<'a> Builder<'a> {
     }
 
     /// Some frame must decide each loop and each branch, except the one that remains.
-    fn check_fragments(&mut self, items: &[Item]) {
-        for item in items {
+    fn check_fragments(&mut self, items: &[Item], later: &[&Message]) {
+        for (at, item) in items.iter().enumerate() {
             let Item::Fragment(Fragment { operator, branches }) = item else { continue };
+            let later = messages(&items[at + 1..]).chain(later.iter().copied());
+            let later = Vec::from_iter(later.take(LOOKAHEAD));
             let is_bad = |branch: &Branch| branch.outcome() != Outcome::Success;
             let is_decided = |this: &Self, branch: &Branch| this.decisions.contains_key(&branch.id);
             let remains = branches.iter().any(|it| is_decided(self, it) || is_bad(it));
@@ -240,8 +243,35 @@ impl<'a> Builder<'a> {
                     let head = if *operator == Operator::Loop { ONCE } else { UNDECIDED };
                     self.note(head, quoted(&branch.label));
                 }
-                self.check_fragments(&branch.items);
+                let later = if *operator == Operator::Break { &[] } else { &later[..] };
+                self.check_failure(branch, later);
+                self.check_fragments(&branch.items, later);
             }
         }
+    }
+
+    /// The outermost caller that gets the error of a branch must not be drawn with a success.
+    fn check_failure(&mut self, branch: &Branch, later: &[&Message]) -> Option<()> {
+        let Decision::Raised(raiser) = *self.decisions.get(&branch.id)? else { return None };
+        let caller = |at: usize| self.frames[at].caller.filter(|_| self.frames[at].is_awaited);
+        let failing = std::iter::successors(Some(raiser), |&at| {
+            let steps = &self.graph[self.targets[caller(at)?]?].steps;
+            let recovers = steps.iter().any(|step| step.recovers_from(self.frames[at].component));
+            if recovers { None } else { caller(at) }
+        });
+        let failing = Vec::from_iter(failing.take(MAX_DEPTH));
+        let answer = |asker: usize| {
+            let is_answer = |message: &&Message| {
+                let answers = |at: &usize| message.from == self.frames[*at].component;
+                message.to == self.frames[asker].component && failing.iter().any(answers)
+            };
+            let own = messages(&branch.items).filter(is_answer).last();
+            Some((own.or(later.iter().copied().find(is_answer))?, own.is_none()))
+        };
+        let (response, is_later) = failing.iter().rev().find_map(|at| answer(caller(*at)?))?;
+        // Within the branch, a response that says nothing stands for the error.
+        let is_lost = response.outcome().map_or(is_later, |it| it == Outcome::Success);
+        let item = format!("{} after {}", self.cite(response), quoted(&branch.label));
+        is_lost.then(|| self.note(FAILED, item))
     }
 }

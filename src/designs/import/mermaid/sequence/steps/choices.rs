@@ -44,7 +44,8 @@ struct Lane<'a> {
 /// What the frame that has decided a branch tells its caller.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Decision {
-    Raised,
+    /// With the index of that frame.
+    Raised(usize),
     Hidden,
 }
 
@@ -284,10 +285,10 @@ impl<'a> Builder<'a> {
         let mut by_failure = Vec::new();
         for mut lane in lanes {
             let decision = self.decisions.get(&lane.branch.id).copied();
+            let is_raised = matches!(decision, Some(Decision::Raised(_)));
             let recovers =
                 response(lane.nodes).and_then(Message::outcome) == Some(Outcome::Success);
-            let is_relay =
-                !has_calls(lane.nodes) && !(recovers && decision == Some(Decision::Raised));
+            let is_relay = !has_calls(lane.nodes) && !(recovers && is_raised);
             // Such a lane sends a bad request, and does not react to one.
             let is_provoked = matches!(lane.nodes, [Node::Call { .. }, Node::Heard(message), ..] if message.outcome() == Some(Outcome::Rejection));
             let is_provoked = is_provoked && lane.outcome != Outcome::Outage;
@@ -295,9 +296,7 @@ impl<'a> Builder<'a> {
                 by_chance.push(lane);
             } else if is_relay && (decision.is_some() || is_leaf && has_errors) {
                 // Its caller or its callee decides.
-            } else if decision == Some(Decision::Raised)
-                || lane.outcome >= Outcome::Error && decision.is_none()
-            {
+            } else if is_raised || lane.outcome >= Outcome::Error && decision.is_none() {
                 by_failure.push((self.culprit(&mut lane, is_called), lane));
             } else {
                 by_chance.push(lane);
@@ -338,7 +337,8 @@ impl<'a> Builder<'a> {
                 let call = steps[at].calls()[0];
                 let cited = call.frame.and_then(|at| self.frames[at].message);
                 let place = cited.map_or(String::new(), |it| format!("after {}", self.cite(it)));
-                self.decide(lane, &handler, BY_FAILURE, place);
+                self.note(BY_FAILURE, format!("{} {place}", quoted(&lane.branch.label)));
+                self.decide(lane, scope, &handler);
                 self.set_timeout(scope, call.target, &lane.branch.label);
                 if let Some(text) = &lane.branch.retry {
                     self.set_retries(scope, call.target, text);
@@ -371,14 +371,13 @@ impl<'a> Builder<'a> {
         }
     }
 
-    fn decide(&mut self, lane: &Lane, steps: &[Step], head: &'static str, place: String) {
-        self.note(head, format!("{} {place}", quoted(&lane.branch.label)));
+    fn decide(&mut self, lane: &Lane, scope: Scope, steps: &[Step]) {
         let is_raised = matches!(
             steps.last(),
             Some(Step { act: Act::Fail | Act::Reject, share: Ppm::ONE, .. })
         );
-        self.decisions
-            .insert(lane.branch.id, if is_raised { Decision::Raised } else { Decision::Hidden });
+        let raiser = self.frames.element_offset(scope.frame).filter(|_| is_raised);
+        self.decisions.insert(lane.branch.id, raiser.map_or(Decision::Hidden, Decision::Raised));
     }
 
     /// The steps of the lanes that are taken by chance. If they are optional, an empty alternative comes last.
@@ -443,7 +442,8 @@ impl<'a> Builder<'a> {
                 branch.weight = if is_usual(lane) { weight } else { EXCEPTIONS };
                 if !branch.steps.is_empty() {
                     let title = self.graph.components[scope.frame.component].title();
-                    self.decide(lane, &branch.steps, BY_CHANCE, format!("in {title}"));
+                    self.note(BY_CHANCE, format!("{} in {title}", branch.label));
+                    self.decide(lane, scope, &branch.steps);
                 }
             }
             branches.push(branch);

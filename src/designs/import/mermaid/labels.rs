@@ -125,6 +125,11 @@ pub fn timeout(label: &str) -> Option<Duration> {
         .or_else(|| starts.find_map(|at| time(&last[at..])))
 }
 
+/// Whether a text starts the timeout of a call, and does not tell of one that has expired.
+pub fn sets_timeout(text: &str) -> bool {
+    has_word(text, "set setup start") && !has_word(text, "session idle") && timeout(text).is_some()
+}
+
 /// The number of repetitions in a text, and the word after it: `5 times`, `3x`, `max 3`.
 pub fn count(text: &str) -> Option<(u16, String)> {
     const UNITS: &str = "time x retry retries tries attempt item iteration";

@@ -259,6 +259,9 @@ const SHAPES: &str = "\
     Mail->>Hub: listen|Shop-)Hub: post|Hub-->>Mail: news => last call to their sender: “news”
     Shop->>Pay: a|Pay->>Fax: b|alt fax fails|Pay-->>Shop: error|end|Shop-->>User: receipt => in place of these responses: “receipt” (Shop → User) after “fax fails”
     Shop->>Pay: a|alt pay fails|Shop-->>User: sorry|Shop->>Log: undo|end|Shop-->>User: 200 => !in place of
+    Shop->>Shop: start a 20s timeout|Shop->>Pay: a => shop -> pay timeout=20s => may give up before => !does not use
+    Shop->>Pay: a|Shop->>Shop: timeout 3s|Shop->>Log: b|Note over Shop,Pay: every 5s => does not use these timeouts and periods: “timeout 3s”, “every 5s”
+    participant Sweeper|Shop->>DB: load|Note over Sweeper,DB: every 2s, delete carts => every 2s => on handle: write db => !does not use
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

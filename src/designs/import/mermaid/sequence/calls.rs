@@ -274,7 +274,7 @@ impl<'a> Walker<'a, '_> {
     }
 
     fn is_response(&self, message: &Message) -> bool {
-        let Message { from, to, ref text, is_dotted, is_async, is_lost } = *message;
+        let Message { from, to, ref text, is_dotted, is_async, is_lost, .. } = *message;
         let own = self.state.current[from];
         let distance = self.callers(own).position(|at| self.frames[at].component == to);
         let has_called = self.called.contains(&(to, from));

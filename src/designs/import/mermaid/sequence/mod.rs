@@ -11,10 +11,10 @@ mod participants;
 mod steps;
 mod wording;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::sketch::Sketch;
 use super::text::{Diagram, first_word, plain, setting};
+use super::{labels, sketch::Sketch};
 use crate::graph::{Graph, MAX_ARROWS};
 use crate::kind::{Guess, Kind};
 use crate::names::is_one_of;
@@ -24,7 +24,7 @@ use wording::{Outcome, outcome};
 const MAX_DEPTH: usize = 32;
 /// Also the most messages that `outcomes` nests deeper, which bounds that depth.
 const MAX_BRANCHES: usize = 64;
-const IGNORED: &str = "note activate deactivate autonumber destroy link links properties details";
+const IGNORED: &str = "activate deactivate autonumber destroy link links properties details";
 const COLOURS: &str =
     "transparent aqua blue green red yellow orange purple pink gray grey white black";
 
@@ -38,6 +38,8 @@ struct Message {
     is_async: bool,
     /// Whether it ends in a cross: `-x`.
     is_lost: bool,
+    /// What its sender has just told itself about a timeout.
+    timer: Option<String>,
 }
 
 enum Item {
@@ -86,6 +88,10 @@ struct Reader {
     working: BTreeSet<usize>,
     /// The branches that only try again, and are replaced by a number of retries.
     attempts: Vec<Branch>,
+    /// The notes and messages to oneself that state a timeout or a period, each with whom it is about.
+    asides: Vec<(String, String)>,
+    /// The timeout that each participant has set since its last message.
+    timers: BTreeMap<usize, String>,
 }
 
 /// Reads a sequence diagram.
@@ -101,6 +107,8 @@ pub fn read(diagram: &Diagram) -> Graph {
         }
     }
     while reader.close().is_some() {}
+    let mut asides = std::mem::take(&mut reader.asides);
+    asides.retain(|(ends, text)| reader.add_job(ends, text).is_none());
 
     // Groups come last, so that participants have the same indexes as their components.
     let Reader { mut sketch, mut items, statements, boxed, working, attempts, .. } = reader;
@@ -114,6 +122,10 @@ pub fn read(diagram: &Diagram) -> Graph {
         participants::revise(&mut graph, &mut items);
         let frames = calls::frames(&mut graph, &items);
         steps::add(&mut graph, &frames, &items, &attempts);
+        let calls = frames.iter().filter(|it| it.caller.is_some()).filter_map(|it| it.message);
+        let is_used = |text: &String| calls.clone().any(|call| call.timer.as_ref() == Some(text));
+        let unused = asides.iter().filter(|it| !is_used(&it.1)).map(|it| steps::quoted(&it.1));
+        graph.list("The design does not use these timeouts and periods", unused);
         let titles = Vec::from_iter(working.into_iter().map(|at| graph.components[at].title()));
         graph.list("Messages of a participant to itself count as its work", titles);
     }
@@ -205,6 +217,7 @@ impl Reader {
                         self.open.last_mut().filter(has_room)?.branches.push(branch);
                     }
                     "participant" | "actor" => self.participant(rest, word),
+                    "note" => self.aside(rest.split_once(':').unwrap_or_default()),
                     "title" | "title:" => self.sketch.title = branch.label,
                     _ if word.is_empty() || is_one_of(word, IGNORED) => {}
                     _ => self.message(line)?,
@@ -264,18 +277,38 @@ impl Reader {
         };
     }
 
+    fn aside(&mut self, (place, text): (&str, &str)) {
+        if labels::timeout(text).or(labels::period(text)).is_some() && self.statements <= MAX_ARROWS
+        {
+            self.asides.push((first_word(place).1.into(), plain(text)));
+        }
+    }
+
+    /// Reads `Note over Job,DB: every minute, purge` as a periodic call, if no arrow shows what the job does.
+    fn add_job(&mut self, ends: &str, text: &str) -> Option<()> {
+        let (from, to) = labels::period(text).and(ends.split_once(','))?;
+        let job = self.sketch.nodes.iter().position(|node| node.id == from.trim())?;
+        messages(&self.items).all(|it| it.from != job && it.to != job).then_some(())?;
+        self.statement(&format!("loop {text}"))?;
+        self.message(&format!("{from}->>{to}: {text}")).and(self.close())
+    }
+
     fn message(&mut self, line: &str) -> Option<()> {
         let (from, arrow, to, text) = message(line)?;
         let (from, to) = (self.sketch.node(from), self.sketch.node(to));
         if from == to {
             self.working.insert(from);
+            self.aside(("", text));
+            self.timers.extend(labels::sets_timeout(text).then(|| (from, plain(text))));
             let branch = self.open.last_mut().and_then(|fragment| fragment.branches.last_mut());
             if let Some(branch) = branch.filter(|_| wording::asks_for_retry(text)) {
                 branch.retry = Some(plain(text));
             }
             return Some(());
         }
+        let timer = self.timers.remove(&from);
         self.items().push(Item::Message(Message {
+            timer,
             from,
             to,
             text: plain(text),

@@ -27,6 +27,7 @@ use choices::{Decision, can_run_out, catch, mute_caught_rejections};
 const TIMES: u16 = 3;
 const RETRIED: &str = "Retries of the call that fails replace these branches and their messages";
 const CAPPED: &str = "The design has fewer retries than are drawn";
+const OUTLASTING: &str = "Callers whose timeouts are guessed may give up before these expire";
 const POLLED: &str =
     "These loops can run out without their response, and then go on with what follows";
 const HANDLED: &str = "What is drawn after these errors runs only if their call fails";
@@ -119,7 +120,7 @@ fn targets_of(steps: &[Step]) -> Vec<Target> {
     steps.iter().flat_map(Step::calls).map(|call| call.target).collect()
 }
 
-fn quoted(text: &str) -> String {
+pub fn quoted(text: &str) -> String {
     format!("“{}”", one_line(if text.is_empty() { "else" } else { text }, 40))
 }
 
@@ -220,6 +221,8 @@ impl<'a> Builder<'a> {
                     let call = Call { frame: Some(*frame), ..target.into() };
                     let act = if *is_sent { Act::Send(call) } else { Act::Call(vec![call]) };
                     steps.push(Step { why: why.clone(), ..act.into() });
+                    let timer = self.frames[*frame].message.and_then(|it| it.timer.as_deref());
+                    self.set_timeout(scope, call.target, timer.unwrap_or_default());
                     self.set_timeout(scope, call.target, self.frames[*frame].text);
                 }
                 // A diagram without a choice can show just the failure, and what follows it.
@@ -281,6 +284,10 @@ impl<'a> Builder<'a> {
 
     fn set_timeout(&mut self, scope: Scope, callee: Target, text: &str) {
         if let Some(timeout) = labels::timeout(text) {
+            // Guessed timeouts begin at a second.
+            if scope.frame.is_awaited && timeout >= kernel::time::Duration::secs(1) {
+                self.note(OUTLASTING, quoted(text));
+            }
             let policy = &mut self.arrow(scope, callee).policy;
             policy.timeout = Some(timeout);
             policy.explain(&format!("the diagram says {}", quoted(text)));

@@ -262,6 +262,7 @@ const SHAPES: &str = "\
     Shop->>Shop: start a 20s timeout|Shop->>Pay: a => shop -> pay timeout=20s => may give up before => !does not use
     Shop->>Pay: a|Shop->>Shop: timeout 3s|Shop->>Log: b|Note over Shop,Pay: every 5s => does not use these timeouts and periods: “timeout 3s”, “every 5s”
     participant Sweeper|Shop->>DB: load|Note over Sweeper,DB: every 2s, delete carts => every 2s => on handle: write db => !does not use
+    Shop->>Queue: sold|Mail->>Queue: get next message|Mail->>DB: save => on queue.sold: write db => !of their own
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
 
 #[test]

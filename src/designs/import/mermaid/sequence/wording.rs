@@ -185,7 +185,10 @@ pub fn is_consumption(text: &str) -> bool {
 /// Whether a message to a broker asks for events. One that says `deliver` hands an event over.
 pub fn is_fetch(text: &str) -> bool {
     let verb = essence(text).into_iter().next().unwrap_or_default();
-    is_consumption(text) && verb != "deliver" || verb == "read" && has_word(text, JOBS)
+    // `GetPrice message` names an event, and `get next message` does not.
+    let is_bare = event_words(text).iter().all(|word| is_one_of(word, "get fetch next"));
+    is_consumption(text) && verb != "deliver"
+        || (verb == "read" || is_bare && is_one_of(&verb, "get fetch")) && has_word(text, JOBS)
 }
 
 /// The words of a message, without its number, its headers, and those that mark a repetition.

@@ -190,13 +190,5 @@ fn too_long(widget: &Widget) -> Option<String> {
             let long = values.into_iter().find(|it| it.chars().count() > 8).cloned();
             long.or_else(|| (!even || table.rows.len() > 8).then(|| "uneven rows".into()))
         }
-        Widget::Ring(ring) => {
-            let points = ring.ends.iter().chain(&ring.keys);
-            let known = points.into_iter().all(|it| usize::from(it.owner) < ring.owners.len());
-            (!known).then(|| "a key of nobody".into())
-        }
-        Widget::Ledger(ledger) => {
-            (ledger.entries.len() > 8).then(|| format!("{} entries", ledger.entries.len()))
-        }
     }
 }

@@ -1,5 +1,4 @@
-//! The widgets that can be drawn at a node: logs, queues, buckets, pools, tables, rings and
-//! ledgers.
+//! The widgets that can be drawn at a node: logs, queues, buckets, pools and tables.
 //!
 //! They are plain data. The page decides how large they are drawn, and how much of them, depending
 //! on the space that the role has declared.
@@ -22,10 +21,6 @@ pub enum Widget {
     Pool(PoolView),
     /// Rows, and the holders of their locks.
     Table(TableView),
-    /// A hash ring of keys and their owners.
-    Ring(RingView),
-    /// Amounts and their balance.
-    Ledger(LedgerView),
 }
 
 /// The end of a log.
@@ -184,55 +179,6 @@ impl Row {
     }
 }
 
-/// A hash ring, and who owns which part of it.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct RingView {
-    /// Its name, such as `hash ring`.
-    pub name: &'static str,
-    /// The ends of the owners' parts, in order. A part reaches from the previous end to its own
-    /// end.
-    pub ends: Vec<RingPoint>,
-    /// Keys to show as dots.
-    pub keys: Vec<RingPoint>,
-    /// The names of the owners.
-    pub owners: Vec<String>,
-}
-
-/// A point on a ring.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RingPoint {
-    /// The position: the ring has a length of 2³², clockwise from the top.
-    pub at: u32,
-    /// The index of its owner.
-    pub owner: u8,
-}
-
-/// Amounts in the order of their entry, and their balance.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct LedgerView {
-    /// Its name, such as `Alice`.
-    pub name: String,
-    /// The latest entries, the newest last; eight are enough.
-    pub entries: Vec<LedgerEntry>,
-    /// The total number of entries.
-    pub length: u32,
-    /// The balance as text, such as `$ 100`.
-    pub balance: String,
-    /// Whether the balance is wrong.
-    pub wrong: bool,
-}
-
-/// An entry of a ledger.
-#[derive(Clone, Debug, PartialEq)]
-pub struct LedgerEntry {
-    /// The reason, such as `pay 7`.
-    pub what: String,
-    /// The amount with its sign, such as `-100`.
-    pub amount: String,
-    /// The tone of its colour.
-    pub tone: Tone,
-}
-
 impl From<LogView> for Widget {
     fn from(view: LogView) -> Widget {
         Widget::Log(view)
@@ -260,17 +206,5 @@ impl From<PoolView> for Widget {
 impl From<TableView> for Widget {
     fn from(view: TableView) -> Widget {
         Widget::Table(view)
-    }
-}
-
-impl From<RingView> for Widget {
-    fn from(view: RingView) -> Widget {
-        Widget::Ring(view)
-    }
-}
-
-impl From<LedgerView> for Widget {
-    fn from(view: LedgerView) -> Widget {
-        Widget::Ledger(view)
     }
 }

@@ -131,7 +131,7 @@ pub fn variables(info: &Info, snapshot: &Snapshot, run: &Callback<Command>) -> H
     let was = before
         .map(|it| crate::view::panels::inspector::status(info, it, stage))
         .filter(|it| *it != status);
-    let held = node.view.widgets.iter().filter_map(contents);
+    let held = node.view.widgets.iter().map(contents);
     html! {
         <>
             <dl class="fields">

@@ -14,8 +14,8 @@ pub struct Contents {
     pub items: Vec<String>,
 }
 
-/// The content of a widget; `None` if it can only be drawn.
-pub fn contents(widget: &Widget) -> Option<Contents> {
+/// The content of a widget.
+pub fn contents(widget: &Widget) -> Contents {
     let full = |cells: &[Cell]| cells.iter().map(|cell| cell.full.clone()).collect::<Vec<_>>();
     let (heading, items) = match widget {
         Widget::Log(log) => {
@@ -45,15 +45,8 @@ pub fn contents(widget: &Widget) -> Option<Contents> {
             let heading = format!("{}: {} {}", table.name, table.length, noun(table.length, "row"));
             (heading, table.rows.iter().map(|row| table::describe(row, table)).collect())
         }
-        Widget::Ledger(ledger) => {
-            let wrong = if ledger.wrong { ", which is wrong" } else { "" };
-            let items = ledger.entries.iter().map(|it| format!("{} {}", it.what, it.amount));
-            (format!("{}: {}{wrong}", ledger.name, ledger.balance), items.collect())
-        }
-        // The variables of the node say who owns which key.
-        Widget::Ring(_) => return None,
     };
-    Some(Contents { heading, items })
+    Contents { heading, items }
 }
 
 /// The previous value, next to the new one. For long values, only the part that differs.
@@ -88,7 +81,7 @@ mod tests {
             committed,
         };
         let log = LogView::new(1, [cell("put a=1", true), cell("put x=7", false)]);
-        let log = contents(&log.into()).expect("a log");
+        let log = contents(&log.into());
         let (last, before) = log.items.split_last().expect("entries");
         assert!(last.contains('7') && last.ends_with(", not committed"), "{last}");
         assert!(before.iter().any(|it| it.ends_with(", committed")), "{before:?}");

@@ -1,4 +1,4 @@
-//! Draws widgets: logs, queues, buckets, pools, tables, rings and ledgers, with one file
+//! Draws widgets: logs, queues, buckets, pools and tables, with one file
 //! for each.
 //!
 //! A widget that does not fit shows its most important part, and how much is hidden. No text leaves
@@ -6,11 +6,9 @@
 
 mod bucket;
 pub mod contents;
-mod ledger;
 mod log;
 mod pool;
 mod queue;
-mod ring;
 mod table;
 
 use super::drawing::{Element, Path, colours};
@@ -58,8 +56,6 @@ pub fn words(widget: &Widget) -> String {
         Widget::Bucket(it) => bucket::words(it),
         Widget::Pool(it) => pool::words(it),
         Widget::Table(it) => table::words(it),
-        Widget::Ring(it) => ring::words(it),
-        Widget::Ledger(it) => ledger::words(it),
     }
 }
 
@@ -71,8 +67,6 @@ fn draw(widget: &Widget, room: Rect, measures: Measures, out: &mut Vec<Piece>) {
         Widget::Bucket(it) => bucket::draw(it, room, size, out),
         Widget::Pool(it) => pool::draw(it, room, size, out),
         Widget::Table(it) => table::draw(it, room, size, out),
-        Widget::Ring(it) => ring::draw(it, room, size, out),
-        Widget::Ledger(it) => ledger::draw(it, room, size, out),
     }
 }
 
@@ -101,9 +95,6 @@ fn lines(widget: &Widget) -> Option<f64> {
     match widget {
         Widget::Log(_) | Widget::Queue(_) | Widget::Bucket(_) | Widget::Pool(_) => None,
         Widget::Table(it) => Some(it.rows.len() as f64 + 1.0),
-        Widget::Ledger(it) => Some(it.entries.len() as f64 + 1.0),
-        // A ring uses all available space.
-        Widget::Ring(_) => Some(8.0),
     }
 }
 

@@ -6,10 +6,7 @@ use crate::geometry::{Point, point};
 use crate::layout::formation::{Measures, NodeShape};
 use crate::shape::{LETTERS, extent};
 use pattern::declare::{Room, Tone};
-use pattern::widget::{
-    BucketView, LedgerEntry, LedgerView, LogCell, LogView, PoolView, QueueView, RingPoint,
-    RingView, Row, TableView,
-};
+use pattern::widget::{BucketView, LogCell, LogView, PoolView, QueueView, Row, TableView};
 
 fn cells(count: usize) -> Vec<Cell> {
     (0..count).map(|i| Cell::new(1_000 * i, format!("order {i}"), Tone::Trying)).collect()
@@ -29,13 +26,6 @@ fn samples(count: usize) -> Vec<Widget> {
         lock: i.is_multiple_of(2).then(|| format!("T{i}00")),
         tone: Tone::Trying,
     };
-    let entry = |i: usize| LedgerEntry {
-        what: format!("payment number {i}"),
-        amount: "-100000".into(),
-        tone: Tone::Bad,
-    };
-    let spot =
-        |i: usize| RingPoint { at: (i as u32).wrapping_mul(2_654_435_761), owner: (i % 5) as u8 };
     vec![
         Widget::Log(LogView { first: 98, cells: log.collect() }),
         Widget::Queue(QueueView {
@@ -63,19 +53,6 @@ fn samples(count: usize) -> Vec<Widget> {
             columns: &["account", "balance"],
             rows: (0..count).map(row).collect(),
             length: 2 * n,
-        }),
-        Widget::Ring(RingView {
-            name: "hash ring",
-            ends: (0..count).map(spot).collect(),
-            keys: (0..2 * count).map(|i| spot(i + 100)).collect(),
-            owners: (0..5.min(count)).map(|i| format!("node{i}")).collect(),
-        }),
-        Widget::Ledger(LedgerView {
-            name: "the account of Alice".into(),
-            entries: (0..count).map(entry).collect(),
-            length: 2 * n,
-            balance: "$ -1000000".into(),
-            wrong: true,
         }),
     ]
 }
@@ -188,36 +165,6 @@ fn a_table_says_who_holds_its_rows_and_how_many_it_does_not_show() {
     assert_eq!(texts(&drawn(80.0)), ["row", "value", "a", "7", "T1", "b", "7", "c", "7", "d", "7"]);
     assert_eq!(texts(&drawn(60.0)), ["row", "value", "a", "7", "T1", "b", "7", "+2"]);
     assert_eq!(drawn(60.0)[1].title, "row a, value 7, locked by T1");
-}
-
-#[test]
-fn a_ledger_keeps_its_balance_and_its_newest_entries() {
-    let entry =
-        |what: &str| LedgerEntry { what: what.into(), amount: "-5".into(), tone: Tone::Bad };
-    let ledger = LedgerView {
-        name: "Alice".into(),
-        entries: vec![entry("a"), entry("b"), entry("c")],
-        length: 5,
-        balance: "85".into(),
-        wrong: true,
-    };
-    let room = Rect { bottom: 45.0, ..ROW };
-    let pieces = pieces(&[Widget::Ledger(ledger)], room, USUAL);
-    assert_eq!(texts(&pieces), ["Alice +3", "! 85", "b", "-5", "c", "-5"]);
-}
-
-#[test]
-fn the_parts_of_a_ring_belong_to_the_owners_of_their_ends() {
-    let end = |quarter: u32, owner| RingPoint { at: quarter << 30, owner };
-    let ring = RingView {
-        name: "hash ring",
-        ends: vec![end(1, 0), end(2, 1)],
-        keys: vec![end(0, 0)],
-        owners: vec!["n0".into(), "n1".into()],
-    };
-    // n0 owns everything after n1's end at a half, around to its own end at a quarter.
-    let text = "hash ring: n0 has 75 % and 1 key, n1 has 25 % and 0 keys";
-    assert_eq!(words(&Widget::Ring(ring)), text);
 }
 
 #[test]

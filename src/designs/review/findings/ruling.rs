@@ -130,17 +130,6 @@ impl Findings {
         self.entries().iter().filter(|entry| !entry.ruling.is_accepted).count()
     }
 
-    /// `1 open, 1 accepted`.
-    pub fn tally(&self) -> String {
-        let open = self.open();
-        match self.entries().len() - open {
-            0 if open == 0 && self.lacks_users => "no user reaches the application".into(),
-            0 if open == 0 => "no findings".into(),
-            0 => format!("{open} open"),
-            accepted => format!("{open} open, {accepted} accepted"),
-        }
-    }
-
     /// What the headline says of the accepted findings, with a space before it.
     pub(super) fn accepted_sentence(&self) -> String {
         match self.entries().len() - self.open() {

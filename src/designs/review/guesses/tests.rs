@@ -219,7 +219,7 @@ fn missing_users_are_the_first_question() {
         assert_eq!(questions(&findings)[0], "Do users call api?");
         let Findings { headline, .. } = &findings;
         assert!(headline.starts_with("No user reaches the application. "), "{headline}");
-        assert!(!(findings.tally() + headline).to_lowercase().contains("no findings"));
+        assert!(!headline.to_lowercase().contains("no findings"));
 
         let mut scenario = parse(&design);
         apply_answer(&mut scenario, &findings.questions[0].choices[0].answer).unwrap();

@@ -143,14 +143,6 @@ impl Review {
         review
     }
 
-    /// Goes on with the pairs of faults that are harmless alone.
-    pub fn add_pairs(&mut self) {
-        self.settings.pairs = true;
-        if self.is_done() {
-            self.begin_round();
-        }
-    }
-
     /// The results; `None` until the design has run without faults.
     pub fn table(&self) -> Option<&Table> {
         self.table.as_ref()

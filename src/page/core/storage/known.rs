@@ -70,11 +70,6 @@ impl SavedWork {
         self.entries.iter().find(|it| it.0 == documents).map(|it| &it.1)
     }
 
-    /// Whether a document that has been open is saved under this key.
-    pub fn knows(&self, key: &str) -> bool {
-        self.entries.iter().any(|it| it.1.key == key)
-    }
-
     /// Remembers the saved value of these documents. It replaces whatever was known under its key.
     pub fn know(&mut self, documents: Documents, entry: Entry) {
         self.entries.retain(|it| it.0 != documents && it.1.key != entry.key);

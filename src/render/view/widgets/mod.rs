@@ -98,25 +98,6 @@ fn lines(widget: &Widget) -> Option<f64> {
     }
 }
 
-/// A line with a name and, on the right, a number. If there is not enough space, the name is
-/// shortened.
-fn head(
-    name: &str,
-    (number, ink): (&str, Ink),
-    room: Rect,
-    size: f64,
-    elements: &mut Vec<Element>,
-) {
-    let foot = room.top + 0.8 * size;
-    let number = cut(number, room.width() - 2.0, size, ink);
-    let taken = if number.is_empty() { 0.0 } else { width(&number, size, ink) + 4.0 };
-    let (left, right) = (room.left + 1.0, room.right - 1.0);
-    elements.extend(line(name, (left, right - taken), foot, Anchor::Start, size, Ink::Label));
-    if !number.is_empty() {
-        elements.extend(line(&number, (left, right), foot, Anchor::End, size, ink));
-    }
-}
-
 /// Draws as many cells as fit from left to right. `hidden` is the number of further cells. If some
 /// are omitted, the last place shows how many.
 fn row(cells: &[Cell], hidden: u32, room: Rect, (pitch, size): (f64, f64), out: &mut Vec<Piece>) {

@@ -2,8 +2,10 @@
 //! status.
 
 use std::io::{BufRead, BufReader, Read, Write};
+use std::process::Command;
 
-use crate::common::program::{BROKEN, faultline, out, printed, refusal, start};
+use crate::common::program::{BROKEN, PROGRAM, json_rows, out, printed, refusal, start};
+use crate::common::{has, starts};
 
 fn fixed() -> String {
     BROKEN.replace("without durable-vote\n", "")
@@ -23,11 +25,8 @@ fn tables_are_measured_and_each_value_has_its_run() {
     let table = out(&["measure", "elections", "--runs", "3"], "");
     let raft = table.lines().find(|line| line.starts_with("Raft ")).expect("a row").to_string();
     let cells = out(&["measure", "elections", "--runs", "3", "--json"], "");
-    let cells = cells
-        .lines()
-        .map(|line| serde_json::from_str::<serde_json::Value>(line).expect("an object"));
     let timed = |it: &serde_json::Value| it["pattern"] == "raft" && it["unit"] == "us";
-    let cell = cells.into_iter().find(timed).expect("a cell");
+    let cell = json_rows(&cells).into_iter().find(timed).expect("a cell");
     let (value, scenario) =
         (cell["value"].as_u64().expect("a time"), cell["scenario"].as_str().expect("a text"));
     let text = format!("{}s", ((value + 500) / 1_000) as f64 / 1_000.0);
@@ -40,20 +39,17 @@ fn tables_are_measured_and_each_value_has_its_run() {
     let words = table.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(words.contains(cell["help"].as_str().expect("a text")), "{table}");
     assert!(words.ends_with(cell["conclusion"].as_str().expect("a text")), "{table}");
-    assert!(refusal(&["measure", "sagas", "--runs", "0"], "").contains("at least one run"));
+    has(&refusal(&["measure", "sagas", "--runs", "0"], ""), "at least one run");
     assert!(out(&["run", "-"], scenario).contains("→ Leader"), "{scenario}");
-    assert!(refusal(&["measure", "election"], "").contains("elections"));
+    has(&refusal(&["measure", "election"], ""), "elections");
 }
 
 #[test]
 fn run_prints_all_records_and_the_status_of_properties() {
     let printed = out(&["run", "-"], BROKEN);
-    assert!(printed.contains("   0.400000s  action   crash n1\n"), "{printed}");
-    assert!(printed.contains("\nviolated at 0.6"), "{printed}");
-    assert!(
-        printed.contains("\nholds: A leader is elected (Ongaro and Ousterhout 2014, 5.2"),
-        "{printed}"
-    );
+    has(&printed, "   0.400000s  action   crash n1\n");
+    has(&printed, "\nviolated at 0.6");
+    has(&printed, "\nholds: A leader is elected (Ongaro and Ousterhout 2014, 5.2");
     let shorter = out(&["run", "-", "--until", "0.35s"], BROKEN);
     assert!(printed.starts_with(shorter.split_once("\n\n").expect("two parts").0));
     assert!(!shorter.contains("crash"), "{shorter}");
@@ -61,9 +57,7 @@ fn run_prints_all_records_and_the_status_of_properties() {
 
 #[test]
 fn lines_of_json_say_the_same_with_causes() {
-    let printed = out(&["run", "--json", "-"], BROKEN);
-    let rows: Vec<serde_json::Value> =
-        printed.lines().map(|line| serde_json::from_str(line).expect("an object a line")).collect();
+    let rows = json_rows(&out(&["run", "--json", "-"], BROKEN));
     let of = |kind: &str| rows.iter().filter(|row| row["type"] == kind).collect::<Vec<_>>();
     let (scenario, records, end) = (of("scenario"), of("record"), of("end"));
     assert_eq!(scenario[0]["text"], BROKEN);
@@ -86,21 +80,14 @@ fn lines_of_json_say_the_same_with_causes() {
 
 #[test]
 fn a_check_fails_with_the_reason_when_a_property_is_violated() {
-    let output = faultline(&["check", "-"], BROKEN);
-    let printed = String::from_utf8(output.stdout).expect("text");
-    assert_eq!(output.status.code(), Some(1));
-    assert!(printed.contains("\n-: violated at 0.6"), "{printed}");
-    assert!(
-        printed
-            .contains(": Election Safety: at most one leader per term: n2 was elected leader of"),
-        "{printed}"
-    );
+    let (status, printed, _) = printed(&["check", "-"], BROKEN);
+    assert_eq!(status, Some(1), "{printed}");
+    has(&printed, "\n-: violated at 0.6");
+    has(&printed, ": Election Safety: at most one leader per term: n2 was elected leader of");
     let printed = out(&["check", "-"], &fixed());
-    assert!(
-        printed.contains(
-            "-: no violation of 1 property up to 0.7s; 1 pending; 6 not exercised; 1 not applicable"
-        ),
-        "{printed}"
+    has(
+        &printed,
+        "-: no violation of 1 property up to 0.7s; 1 pending; 6 not exercised; 1 not applicable",
     );
 }
 
@@ -138,7 +125,7 @@ fn links_are_made_opened_and_run() {
 #[test]
 fn a_story_is_opened_by_its_short_address() {
     let text = out(&["unlink", "#github-2018/regional-failover"], "");
-    assert!(text.contains("\ntitle Regional failover"), "{text}");
+    has(&text, "\ntitle Regional failover");
     let digest = out(&["digest", "-"], &text);
     for address in
         ["github-2018/regional-failover", "https://example.org/#github-2018/regional-failover"]
@@ -161,12 +148,12 @@ fn a_link_can_have_a_second_scenario_with_its_digest() {
     let alone = out(&["link", "-", "--at", "0.7s"], &fixed());
     let link = out(&["link", "-", "--at", "0.7s", "--with", alone.trim_end()], BROKEN);
     let (_, digest) = alone.trim_end().split_once("&d=").expect("what it comes to");
-    assert!(link.contains(&format!("&wd={digest}&c=")), "{link}");
+    has(&link, &format!("&wd={digest}&c="));
     let opened = out(&["unlink", link.trim_end()], "");
     assert!(opened.ends_with(BROKEN), "{opened}");
-    assert!(opened.contains(&format!("with prints; its digest is {digest}\n")), "{opened}");
+    has(&opened, &format!("with prints; its digest is {digest}\n"));
     assert_eq!(out(&["unlink", link.trim_end(), "--with"], ""), fixed());
-    assert!(!faultline(&["unlink", alone.trim_end(), "--with"], "").status.success());
+    assert_ne!(printed(&["unlink", alone.trim_end(), "--with"], "").0, Some(0));
 }
 
 /// All properties hold in the trunk; one branch violates one, and another never loses its links.
@@ -187,9 +174,8 @@ fn branches_are_run_by_name_or_number_and_all_are_checked() {
     }
     let printed = out(&["run", "-", "--branch=No memory"], &text);
     assert_eq!(printed, out(&["run", "-"], BROKEN));
-    let output = faultline(&["check", "-"], &text);
-    let printed = String::from_utf8(output.stdout).expect("text");
-    assert_eq!(output.status.code(), Some(1), "{printed}");
+    let (status, printed, _) = self::printed(&["check", "-"], &text);
+    assert_eq!(status, Some(1), "{printed}");
     for line in [
         "-: no violation of ",
         "- (No memory): violated at 0.6",
@@ -219,7 +205,7 @@ without majority
 fn branches_are_searched_explored_and_shrunk_by_name_too() {
     let text = branched();
     let shrunk = out(&["shrink", "-", "--branch", "No memory", "--attempts", "1"], &text);
-    assert!(shrunk.starts_with("# election-safety is violated.\n"), "{shrunk}");
+    starts(&shrunk, "# election-safety is violated.\n");
     assert_eq!(refusal(&["shrink", "-"], &text), "-: no property is violated");
     let sought = ["--property", "election-safety", "--seeds", "20", "--no-shrink"];
     let search = |branch: &str| {
@@ -227,7 +213,7 @@ fn branches_are_searched_explored_and_shrunk_by_name_too() {
     };
     assert_eq!((search("trunk").0, search("Hasty").0), (Some(0), Some(1)));
     let explored = out(&["explore", "-", "--branch", "Quiet", "--depth", "2", "--json"], &text);
-    assert!(explored.contains("\"verdict\":\"depth\""), "{explored}");
+    has(&explored, "\"verdict\":\"depth\"");
     for command in ["search", "explore"] {
         let sentence = "raft is a pattern: --branch needs a scenario";
         assert_eq!(refusal(&[command, "raft", "--branch", "1"], ""), sentence);
@@ -240,7 +226,7 @@ fn three_branches_go_through_a_link_unchanged() {
     let link = out(&["link", "-", "--branch", "Third", "--at", "0.5s"], &text);
     let unlinked = out(&["unlink", link.trim_end()], "");
     let (comment, scenario) = unlinked.split_once('\n').expect("two parts");
-    assert!(comment.starts_with("# Opens at 0.5s of branch 3; "), "{comment}");
+    starts(comment, "# Opens at 0.5s of branch 3; ");
     // The output of `unlink`, with its comment, can be read again.
     assert_eq!(out(&["unlink", out(&["link", "-"], scenario).trim_end()], ""), scenario);
     for branch in ["trunk", "No memory", "Quiet", "Third"] {
@@ -257,14 +243,13 @@ fn a_link_opens_with_a_branch_and_the_trunk_where_there_is_no_such() {
     let stamp = format!("&b=1&t=0.7s&e={}&d={broken}", kernel::REVISION);
     assert!(link.ends_with(&stamp), "{link}");
     assert_eq!(out(&["digest", link.trim_end()], ""), broken);
-    assert!(out(&["unlink", link.trim_end()], "").starts_with("# Opens at 0.7s of branch 1; "));
+    starts(&out(&["unlink", link.trim_end()], ""), "# Opens at 0.7s of branch 1; ");
     let bare = out(&["link", "-", "--branch", "2"], &text);
-    assert!(bare.contains("&b=2&t=0s&e="), "{bare}");
-    let output = faultline(&["digest", link.trim_end().replace("&b=1", "&b=Gone").as_str()], "");
-    let err = String::from_utf8(output.stderr).expect("text");
+    has(&bare, "&b=2&t=0s&e=");
+    let (status, digest, err) =
+        printed(&["digest", &link.trim_end().replace("&b=1", "&b=Gone")], "");
     assert_eq!(err, "link: There is no branch “Gone”; there are “No memory”, “Quiet”\n");
-    let printed = String::from_utf8(output.stdout).expect("text");
-    assert_eq!((output.status.code(), printed), (Some(0), out(&["digest", "-"], &fixed())));
+    assert_eq!((status, digest), (Some(0), out(&["digest", "-"], &fixed())));
 }
 
 #[test]
@@ -275,11 +260,10 @@ fn a_run_ends_with_what_is_awaited_and_fails_where_it_does_not_come() {
     assert!(standings.starts_with("ended: n2 is Leader at 0.6"), "{printed}");
     let scenario = BROKEN.replace("until 0.7s", "until n2 is Leader or 0.7s");
     assert_eq!(out(&["run", "-"], &scenario), printed);
-    let output = faultline(&["run", "-", "--until", "n1 is Leader or 0.5s", "--json"], BROKEN);
-    let printed = String::from_utf8(output.stdout).expect("text");
-    assert_eq!(output.status.code(), Some(1));
-    let end = serde_json::from_str::<serde_json::Value>(printed.lines().last().expect("lines"));
-    let end = end.expect("an object");
+    let (status, printed, _) =
+        self::printed(&["run", "-", "--until", "n1 is Leader or 0.5s", "--json"], BROKEN);
+    assert_eq!(status, Some(1), "{printed}");
+    let end = json_rows(&printed).pop().expect("lines");
     assert_eq!((&end["awaited"], &end["reached"]), (&"n1 is Leader".into(), &().into()));
     assert_eq!(end["at"], 500_000);
 }
@@ -287,11 +271,11 @@ fn a_run_ends_with_what_is_awaited_and_fails_where_it_does_not_come() {
 #[test]
 fn a_check_tells_what_did_not_come_and_judges_properties_only() {
     let printed = out(&["check", "-", "--until", "anything is broken"], &fixed());
-    assert!(printed.contains("\n-: ended before: anything is broken at 0.7s\n"), "{printed}");
-    let output = faultline(&["check", "-", "--until", "election-safety is broken"], BROKEN);
-    let printed = String::from_utf8(output.stdout).expect("text");
-    assert_eq!(output.status.code(), Some(1));
-    assert!(printed.contains("\n-: ended: election-safety is broken at 0.6"), "{printed}");
+    has(&printed, "\n-: ended before: anything is broken at 0.7s\n");
+    let (status, printed, _) =
+        self::printed(&["check", "-", "--until", "election-safety is broken"], BROKEN);
+    assert_eq!(status, Some(1), "{printed}");
+    has(&printed, "\n-: ended: election-safety is broken at 0.6");
 }
 
 #[test]
@@ -306,7 +290,7 @@ fn flags_may_stand_anywhere_and_carry_values_in_two_ways() {
     assert_eq!(out(&["run", "--until=0.3s", "--json", "-"], BROKEN), usual);
     assert_eq!(out(&["run", "--json", "--until", "0.3s", "--", "-"], BROKEN), usual);
     let file = refusal(&["run", "--", "--json"], "");
-    assert!(file.starts_with("--json cannot be opened: "), "{file}");
+    starts(&file, "--json cannot be opened: ");
 }
 
 #[test]
@@ -352,9 +336,9 @@ fn mistakes_are_one_sentence_with_their_place() {
     let unknown = refusal(&["frob"], "");
     let known =
         "There is no command “frob”; expected one of open, site, list, show, measure, run, ";
-    assert!(unknown.starts_with(known), "{unknown}");
+    starts(&unknown, known);
     let missing = refusal(&["run", "no/such/file"], "");
-    assert!(missing.starts_with("no/such/file cannot be opened: "), "{missing}");
+    starts(&missing, "no/such/file cannot be opened: ");
     let book = refusal(&["run", "-"], &"#\n".repeat(200_000));
     assert_eq!(book, "- is longer than 256 KiB, the limit for scenarios");
     let batch = refusal(&["digest", "--batch", "-"], &"\n".repeat((64 << 20) + 1));
@@ -366,13 +350,13 @@ fn mistakes_are_one_sentence_with_their_place() {
     // What a name hides or reorders is visible.
     for command in ["run", "check"] {
         let hidden = refusal(&[command, "gpj.\u{202e}txt\u{1b}[2K"], "");
-        assert!(hidden.starts_with("gpj.\u{fffd}txt\u{fffd}[2K cannot be opened: "), "{hidden}");
+        starts(&hidden, "gpj.\u{fffd}txt\u{fffd}[2K cannot be opened: ");
     }
 }
 
 #[test]
 fn a_closed_output_is_no_error() {
-    let mut child = start(&["run", "-", "--until", "60s"]);
+    let mut child = start(Command::new(PROGRAM).args(["run", "-", "--until", "60s"]));
     let mut stdin = child.stdin.take().expect("a pipe");
     stdin.write_all(BROKEN.as_bytes()).expect("it reads");
     drop(stdin);

@@ -1,6 +1,7 @@
 //! Lists the settings that make sense for a part, and sets them.
 
 use pattern::editor::{Form, Part, Setting, SettingKind, SettingSpec};
+use pattern::view::join;
 use run::syntax::unknown_name_error;
 
 use super::{Done, assumptions, calls, derived, find, graph, read};
@@ -162,7 +163,7 @@ pub fn form(tree: &mut Tree, part: &Part) -> Option<Form> {
     let own = place.settings(tree).clone();
     let setting = |spec: &'static Spec| {
         let key = spec.about.key;
-        let stated = own.stated(key).map(|setting| values::print(spec.syntax, &setting.value));
+        let stated = own.stated(key).map(settings::Setting::printed);
         let value = stated.unwrap_or_else(|| spec.about.default.into());
         (own.written(key).is_some() || place.takes(tree, key))
             .then_some(Setting { spec: &spec.about, value })
@@ -190,11 +191,7 @@ pub fn form(tree: &mut Tree, part: &Part) -> Option<Form> {
     }
     let operations = (block.kind == Kind::Service || !block.operations.is_empty()).then(|| {
         let lines = print::operations(tree, block);
-        lines
-            .iter()
-            .map(|line| line.strip_prefix("  ").unwrap_or(line))
-            .collect::<Vec<_>>()
-            .join("\n")
+        join(lines.iter().map(|line| line.strip_prefix("  ").unwrap_or(line)), "\n")
     });
     let kind = block.kind.keyword();
     Some(Form { kind, settings, operations })

@@ -2,6 +2,7 @@
 //! errors.
 
 use pattern::diagnostic::{Located, Message};
+use pattern::view::join;
 use run::syntax::nearest;
 
 use super::compile::requests;
@@ -29,9 +30,14 @@ pub struct Scope<'a> {
 }
 
 impl Scope<'_> {
-    /// Reports an error. It returns nothing, for `?`.
-    pub fn error<T>(&mut self, position: Position, message: impl Into<Message>) -> Option<T> {
+    /// Reports an error.
+    pub fn report(&mut self, position: Position, message: impl Into<Message>) {
         self.errors.push(position.locate(message));
+    }
+
+    /// Reports an error, and returns nothing, for `?`.
+    pub fn error<T>(&mut self, position: Position, message: impl Into<Message>) -> Option<T> {
+        self.report(position, message);
         None
     }
 
@@ -43,7 +49,7 @@ impl Scope<'_> {
     /// Reports an error unless something is so.
     pub fn require(&mut self, is_so: bool, position: Position, message: impl FnOnce() -> String) {
         if !is_so {
-            self.error::<()>(position, message());
+            self.report(position, message());
         }
     }
 
@@ -75,13 +81,8 @@ impl Scope<'_> {
         let article =
             |word: &&str| format!("{} {word}", if *word == "external" { "an" } else { "a" });
         // Who has named the wrong kind of block has hardly meant a balancer.
-        let wanted = keywords
-            .iter()
-            .filter(|word| **word != "balancer")
-            .map(article)
-            .collect::<Vec<_>>()
-            .join(" or ");
-        self.error(name.position, format!("{} is {}, not {wanted}", name.text, article(&keyword)))
+        let wanted = join(keywords.iter().filter(|word| **word != "balancer").map(article), " or ");
+        self.error(name.position, format!("{name} is {}, not {wanted}", article(&keyword)))
     }
 
     /// The operation of a block. Brokers and external dependencies have any that is asked for, and balancers
@@ -92,7 +93,7 @@ impl Scope<'_> {
             return Some(known);
         }
         if !matches!(called.keyword, "broker" | "external" | "balancer") {
-            if self.tree.unread.contains(&format!("{}.{}", called.name, name.text)) {
+            if self.tree.unread.contains(&format!("{}.{name}", called.name)) {
                 return None;
             }
             let known = called.operations.iter().filter(|it| !it.name.contains('.'));

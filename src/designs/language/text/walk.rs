@@ -1,9 +1,11 @@
 //! Builds small parts of a tree, and visits its steps, requests and names.
 
+use std::fmt;
+
 use super::settings::{Settings, Value};
 use super::tree::{
-    Act, Block, Claim, Comments, Edge, Expression, Name, Operation, Position, Request, Row, Step,
-    Sweep, Tree, Verb, Write,
+    Act, Block, Claim, Comments, Edge, Expression, Name, Operation, Position, Promise, Request,
+    Row, Step, Sweep, Tree, Verb, Write,
 };
 use crate::decisions::FindingId;
 use crate::keys::key_name;
@@ -12,6 +14,12 @@ impl Name {
     /// A name that has no place in a text.
     pub fn new(text: &str) -> Name {
         Name { text: text.into(), position: Position::default() }
+    }
+}
+
+impl fmt::Display for Name {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text)
     }
 }
 
@@ -60,6 +68,22 @@ impl Request {
             Request::Scan(block, _) | Request::LockTable(block) => block,
             Request::Write(write) => &write.row.block,
         }
+    }
+
+    /// The row that it is about, if it is about one.
+    pub fn row(&self) -> Option<&Row> {
+        match self {
+            Request::Read(row, _) | Request::Lock { row, .. } | Request::Invalidate(row) => {
+                Some(row)
+            }
+            Request::Write(write) => Some(&write.row),
+            _ => None,
+        }
+    }
+
+    /// Whether it locks a row or a table.
+    pub fn is_lock(&self) -> bool {
+        matches!(self, Request::Lock { .. } | Request::LockTable(_))
     }
 
     fn references(&mut self, visit: &mut Visit) {
@@ -256,6 +280,12 @@ impl Tree {
     /// The statement of the edge between two blocks, if it has one.
     pub fn edge(&self, from: &str, to: &str) -> Option<&Edge> {
         self.edges.iter().find(|edge| edge.from.text == from && edge.to.text == to)
+    }
+
+    /// Adds a promise after the others.
+    pub fn add_promise(&mut self, claim: Claim) {
+        let (position, comments) = Default::default();
+        self.promises.push(Promise { position, claim, comments });
     }
 
     /// The steps of all operations, at all depths.

@@ -5,7 +5,7 @@ use language::Toolkit;
 use language::decisions::{Decision, DecisionEdit, DecisionKind, FindingId, spell};
 use scenario::Scenario;
 
-use super::cause::Diagnosis;
+use super::cause::CellSymptom;
 use super::identity::{covers, of_cell};
 use super::{Findings, Harm, distinct, words};
 use crate::faults::{Cell, Table};
@@ -122,23 +122,12 @@ impl Findings {
 
     /// The kind of finding that a broken cell belongs to; `None` if its outage is expected.
     pub fn harm_of_cell(table: &Table, cell: Cell) -> Option<Harm> {
-        Some(Diagnosis::of(table, cell)?.cause.harm())
+        Some(CellSymptom::of(table, cell)?.cause.harm())
     }
 
     /// The number of entries that are not accepted.
     pub fn open(&self) -> usize {
         self.entries().iter().filter(|entry| !entry.ruling.is_accepted).count()
-    }
-
-    /// `1 open, 1 accepted`.
-    pub fn tally(&self) -> String {
-        let open = self.open();
-        match self.entries().len() - open {
-            0 if open == 0 && self.lacks_users => "no user reaches the application".into(),
-            0 if open == 0 => "no findings".into(),
-            0 => format!("{open} open"),
-            accepted => format!("{open} open, {accepted} accepted"),
-        }
     }
 
     /// What the headline says of the accepted findings, with a space before it.

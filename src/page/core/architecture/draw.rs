@@ -77,7 +77,6 @@ impl Pane {
             unfolded: diagram.unfolded.and_then(|it| diagram.card_of(it)),
             has_messages: has_messages && !is_on_canvas,
             is_drawing: is_on_canvas,
-            ..Overlay::default()
         };
         let readings = Readings::of(&diagram.architecture, self.session.sim(), &frame);
         // A search dims the diagram in its own way.
@@ -95,7 +94,8 @@ impl Pane {
                     _ => None,
                 },
                 places,
-                ..self.review.marks().clone()
+                bottleneck: self.review.bottleneck(),
+                ..Marks::default()
             },
             path.as_ref(),
         );

@@ -1,42 +1,31 @@
 //! The pattern's charts. The part after the cursor is drawn faintly. If many runs are known, a band shows where
 //! most of them are.
 
+use crate::view::controls::maybe;
 use crate::view::panels::many_runs;
 use crate::view::picture::{group, use_width};
 use kernel::time::Time;
 use page_core::command::Command;
 use page_core::shared::{ByAddress, Declared, px};
-use page_core::snapshot::Snapshot;
 use pattern::declare::{Form, Info};
 use view::charts::plot::{RunCharts, describe};
 use view::geometry::point;
-use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
-/// One of the pattern's charts.
-pub fn chart(
-    info: Declared<Info>,
-    index: usize,
-    snapshot: &ByAddress<Snapshot>,
-    run: &Callback<Command>,
-) -> Html {
-    html! { <Plotted {info} {index} plots={snapshot.plots.clone()} now={snapshot.now} run={run.clone()} /> }
-}
-
 /// The data of a chart.
 #[derive(Properties, PartialEq)]
-struct PlottedProps {
-    info: Declared<Info>,
-    index: usize,
-    plots: ByAddress<RunCharts>,
-    now: Time,
-    run: Callback<Command>,
+pub struct PlottedProps {
+    pub info: Declared<Info>,
+    pub index: usize,
+    pub plots: ByAddress<RunCharts>,
+    pub now: Time,
+    pub run: Callback<Command>,
 }
 
 /// A chart that describes its values, at the cursor or at the pointer.
 #[component]
-fn Plotted(props: &PlottedProps) -> Html {
+pub fn Plotted(props: &PlottedProps) -> Html {
     let asked = use_state_eq(|| None::<Time>);
     let PlottedProps { info, index, plots, now, run } = props;
     let (width, ruler) = use_width();
@@ -62,14 +51,7 @@ fn Plotted(props: &PlottedProps) -> Html {
         let asked = asked.clone();
         Callback::from(move |event: PointerEvent| asked.set(ask(&event)))
     };
-    let onpointerdown = {
-        let run = run.clone();
-        Callback::from(move |event: PointerEvent| {
-            if let Some(moment) = ask(&event) {
-                run.emit(Command::Seek(moment));
-            }
-        })
-    };
+    let onpointerdown = maybe(run, move |event: PointerEvent| ask(&event).map(Command::Seek));
     let forget = {
         let asked = asked.clone();
         Callback::from(move |()| asked.set(None))
@@ -110,7 +92,7 @@ fn Plotted(props: &PlottedProps) -> Html {
 
 /// The position of the pointer as a share of the chart's width.
 fn over(event: &PointerEvent) -> Option<f64> {
-    let target = event.target()?.dyn_into::<Element>().ok()?;
+    let target = event.target_dyn_into::<Element>()?;
     let bounds = target.closest(".chart").ok()??.get_bounding_client_rect();
     Some((f64::from(event.client_x()) - bounds.left()) / bounds.width().max(1.0))
 }

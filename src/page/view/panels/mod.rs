@@ -25,7 +25,7 @@ pub mod waterfall;
 use crate::dom::browser;
 use crate::view::canvas::steps::steps;
 use crate::view::comparison::table;
-use crate::view::controls::{open_list, value_of};
+use crate::view::controls::{maybe, open_list, value_of};
 use crate::view::memo::{MemoView, keyed, memo};
 use crate::view::notes::list::list as notes;
 use crate::view::panels::about::About;
@@ -186,7 +186,9 @@ impl Side {
             Panel::Events => events::events(info.0, snapshot, run),
             Panel::History => history::history(snapshot, run),
             Panel::Services => services::services(snapshot, run),
-            Panel::Chart(index) => charts::chart(*info, usize::from(index), snapshot, run),
+            Panel::Chart(index) => html! {
+                <charts::Plotted info={*info} index={usize::from(index)} plots={snapshot.plots.clone()} now={snapshot.now} run={run.clone()} />
+            },
             Panel::Trace => trace::trace(snapshot, run),
             Panel::Metrics => snapshot.beside.as_deref().map(table::metrics).unwrap_or_default(),
             Panel::Divergence => {
@@ -326,11 +328,9 @@ impl MemoView for Foot {
 
 /// Drags the pressed panel.
 fn dragging(run: &Callback<Command>) -> Callback<PointerEvent> {
-    let run = run.clone();
-    Callback::from(move |event: PointerEvent| {
-        if event.buttons() == 1 {
-            run.emit(Command::Panels(PanelCommand::Drag(event.client_y(), drawn())));
-        }
+    maybe(run, |event: PointerEvent| {
+        (event.buttons() == 1)
+            .then(|| Command::Panels(PanelCommand::Drag(event.client_y(), drawn())))
     })
 }
 

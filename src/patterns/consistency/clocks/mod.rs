@@ -17,6 +17,7 @@ use properties::Audit;
 use protocol::Node;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Clocks>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Clocks>;
 
 params! {
     /// The parameters.
@@ -132,6 +133,7 @@ impl Pattern for Clocks {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Timestamps,
         state: view::state,
         view: view::node,
@@ -162,10 +164,6 @@ impl Pattern for Clocks {
 
     fn topology(&self) -> Vec<u16> {
         vec![self.nodes]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     /// State diagrams show each state or transition listed here only if its condition holds.

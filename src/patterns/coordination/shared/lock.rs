@@ -2,6 +2,7 @@
 //! fencing tokens, a count of lost writes, checks of mutual exclusion, and tests of whether the clients can reach their
 //! lock server.
 
+use common::allowance::is_stopped;
 use common::queue::Queue;
 use common::steps::stopped;
 use common::tenure::{quorum_trouble, silence};
@@ -12,7 +13,6 @@ use pattern::Pattern;
 use pattern::clients::{Journal, Rule, Sighting, Testimony};
 use pattern::declare::Cluster;
 use pattern::ledger;
-use pattern::widget::{LedgerEntry, LedgerView};
 
 /// An attempt of a client to get a lock. No two are equal, so that late answers are recognised, and a
 /// client releases no lock but its own.
@@ -70,17 +70,6 @@ impl<W> Fenced<W> {
         if self.latest.len() > Self::SHOWN {
             self.latest.pop();
         }
-    }
-
-    /// The latest writes as a list for display. `balance` is the line below them.
-    pub fn ledger(
-        &self,
-        entry: impl Fn(&(Fence, W)) -> LedgerEntry,
-        balance: String,
-        wrong: bool,
-    ) -> LedgerView {
-        let entries = self.latest.iter().map(entry).collect();
-        LedgerView { name: "writes".into(), entries, length: self.count, balance, wrong }
     }
 }
 
@@ -166,7 +155,7 @@ impl Holders {
 
 /// Whether nothing that one node sends can reach another, because it is down, paused or cut off.
 pub(crate) fn is_silent<P: Pattern>(cluster: &Cluster<P>, from: NodeId, to: NodeId) -> bool {
-    cluster.node(from).is_none() || cluster.is_paused(from) || cluster.is_cut(from, to)
+    is_stopped(cluster, from) || cluster.is_cut(from, to)
 }
 
 /// Whether a lock server is connected with some of the other nodes, and hears nothing from the rest. A client

@@ -17,6 +17,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, CircuitBreaker>;
+type Cluster<'a> = pattern::declare::Cluster<'a, CircuitBreaker>;
 
 params! {
     /// The parameters.
@@ -245,6 +246,7 @@ impl Pattern for CircuitBreaker {
         info: &INFO,
         properties: properties::ALL,
         input: Input,
+        parse: Input::parse,
         figure: figure::Circuit,
         state: view::state,
         view: view::node,
@@ -287,10 +289,6 @@ impl Pattern for CircuitBreaker {
 
     fn topology(&self) -> Vec<u16> {
         vec![1, 1, self.users]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

@@ -15,6 +15,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, RateLimiter>;
+type Cluster<'a> = pattern::declare::Cluster<'a, RateLimiter>;
 
 params! {
     /// The parameters.
@@ -191,6 +192,7 @@ impl Pattern for RateLimiter {
         figure: figure::Decisions,
         view: view::node,
         view_disk: view::disk,
+        describe: view::message,
         observe: Audit::observe,
         testify: testimony::give,
     }
@@ -228,10 +230,6 @@ impl Pattern for RateLimiter {
 
     fn state(&self, node: &Node) -> u8 {
         view::state(self, node)
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        message.describe()
     }
 }
 

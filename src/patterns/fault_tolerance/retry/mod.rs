@@ -16,6 +16,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Retry>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Retry>;
 
 params! {
     /// The parameters.
@@ -215,6 +216,7 @@ impl Pattern for Retry {
         info: &INFO,
         properties: properties::ALL,
         input: Input,
+        parse: Input::parse,
         figure: figure::Attempts,
         state: view::state,
         view: view::node,
@@ -249,10 +251,6 @@ impl Pattern for Retry {
     fn topology(&self) -> Vec<u16> {
         let service = |nth| u16::from(nth < self.hops);
         vec![1, self.clients, service(1), service(2), service(3)]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

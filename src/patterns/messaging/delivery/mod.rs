@@ -14,6 +14,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Delivery>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Delivery>;
 
 choices! {
     /// What is promised of a message.
@@ -193,6 +194,7 @@ impl Pattern for Delivery {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Partitions,
         state: view::state,
         view: view::node,
@@ -209,10 +211,6 @@ impl Pattern for Delivery {
 
     fn topology(&self) -> Vec<u16> {
         vec![1, 1, self.groups * self.consumers, self.groups]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

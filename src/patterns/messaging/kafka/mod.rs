@@ -17,6 +17,7 @@ use protocol::message::{Kind, Message};
 use protocol::{broker, consumer, controller, group, producer, reader};
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Kafka>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Kafka>;
 
 choices! {
     /// Whom the producer waits for.
@@ -198,6 +199,7 @@ impl Pattern for Kafka {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Topics,
         state: view::state,
         view: view::node,
@@ -238,10 +240,6 @@ impl Pattern for Kafka {
     fn topology(&self) -> Vec<u16> {
         let readers = u16::from(self.pipeline != Pipeline::Off);
         vec![1, 1, self.brokers, self.consumers, self.consumers.min(1), readers]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn allows(&self, role: u8, edge: &Edge) -> bool {

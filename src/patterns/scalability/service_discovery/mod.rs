@@ -16,6 +16,7 @@ use protocol::instance::Phase;
 use view::{Proxying, Registering};
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, ServiceDiscovery>;
+type Cluster<'a> = pattern::declare::Cluster<'a, ServiceDiscovery>;
 
 params! {
     /// The parameters.
@@ -164,6 +165,7 @@ impl Pattern for ServiceDiscovery {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Lists,
         state: view::state,
         view: view::node,
@@ -220,10 +222,6 @@ impl Pattern for ServiceDiscovery {
             Mode::Mesh => SIDECARS[..usize::from(self.clients)].get(index).copied(),
             _ => None,
         }
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 }
 

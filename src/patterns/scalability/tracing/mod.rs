@@ -14,6 +14,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Tracing>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Tracing>;
 
 params! {
     /// The parameters. With links of half a millisecond, a request that the cache cannot answer takes
@@ -150,6 +151,7 @@ impl Pattern for Tracing {
         info: &INFO,
         properties: properties::ALL,
         input: Input,
+        parse: Input::parse,
         figure: figure::Traces,
         state: view::state,
         view: view::node,
@@ -159,10 +161,6 @@ impl Pattern for Tracing {
 
     fn topology(&self) -> Vec<u16> {
         vec![1, 1, 1, 1, 1, 1, self.clients]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 }
 

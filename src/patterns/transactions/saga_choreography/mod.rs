@@ -15,6 +15,7 @@ use properties::Audit;
 use protocol::{bus, client, service};
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, SagaChoreography>;
+type Cluster<'a> = pattern::declare::Cluster<'a, SagaChoreography>;
 
 params! {
     /// The parameters.
@@ -157,6 +158,7 @@ impl Pattern for SagaChoreography {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Sagas,
         state: view::state,
         view: view::node,
@@ -181,10 +183,6 @@ impl Pattern for SagaChoreography {
     fn label(&self, node: NodeId) -> Option<&'static str> {
         let step = node.0.checked_sub(self.clients).filter(|step| *step < self.services)?;
         Some(self.words(step).name)
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

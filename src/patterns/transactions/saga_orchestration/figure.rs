@@ -4,14 +4,13 @@
 
 use super::properties::{Step as Report, was_rejected};
 use super::protocol::RoleState;
-use super::{Message, Saga, SagaOrchestration, THE_ORCHESTRATOR};
+use super::{Cluster, Message, Saga, SagaOrchestration, THE_ORCHESTRATOR};
 use crate::shared::saga::{Action, Driver, Leg, Outcome, Past, obstacle};
 use common::steps::{Picture, Recent, broken, idle, pending, settled, stalled};
 use pattern::figure::ledger::{Ledger, Row, marked, plain};
 use pattern::figure::{Chip, Content, Figure, Hue, Illustrator};
 use pattern::prelude::*;
 
-type Cluster<'a> = pattern::declare::Cluster<'a, SagaOrchestration>;
 /// One event of the simulation, not to be confused with a step of a saga.
 type Event<'a> = pattern::figure::Step<'a, SagaOrchestration>;
 
@@ -150,7 +149,7 @@ impl Trace {
         let step = open.and_then(|open| open.current_step(params));
         let state = match (self.past.ended, open.zip(step)) {
             (Some(Outcome::Completed), _) => settled("completed", Hue::Good),
-            (Some(Outcome::Cancelled), _) => settled("ended as compensated", Hue::Quiet),
+            (Some(Outcome::Cancelled), _) => settled("ended as cancelled", Hue::Quiet),
             (None, Some((open, step))) => {
                 let action = params.words(step).action(open.is_compensating());
                 let retry = match open.attempts {

@@ -15,6 +15,7 @@ use properties::Audit;
 use protocol::Process as Node;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, ThreePhaseCommit>;
+type Cluster<'a> = pattern::declare::Cluster<'a, ThreePhaseCommit>;
 
 params! {
     /// The parameters.
@@ -112,6 +113,7 @@ impl Pattern for ThreePhaseCommit {
         info: &INFO,
         properties: properties::PROPERTIES,
         input: Input,
+        parse: Input::parse,
         figure: figure::Phases,
         state: view::state,
         view: view::node,
@@ -123,10 +125,6 @@ impl Pattern for ThreePhaseCommit {
 
     fn topology(&self) -> Vec<u16> {
         vec![1, self.participants]
-    }
-
-    fn parse_input(&self, text: &str) -> Result<Input, String> {
-        Input::parse(text)
     }
 
     fn input_kind(&self, _: NodeId, input: &Input) -> InputKind {

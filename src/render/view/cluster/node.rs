@@ -3,14 +3,14 @@
 
 use super::{Item, Layer, Scene, Subject, state};
 use crate::drawing::colours::{Look, Owners, PastFault};
-use crate::drawing::{Colour, Element, Font, Path, shapes};
+use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Point, Rect, point};
 use crate::layout::formation::{Measures, NodeShape, TIMER_GAP};
 use crate::layout::{Layout, node_group};
 use crate::shape::Anchor;
 use crate::stage::impairments::{Impairment, ImpairmentKind, impairments};
 use crate::stage::verdict::Severity;
-use crate::symbol::Symbol;
+use crate::symbol::{self, Symbol};
 use crate::text::words;
 use crate::widgets::{self, Piece};
 use kernel::host::Status;
@@ -24,8 +24,6 @@ use run::frame::NodeFrame;
 pub(super) const LEADER_BORDER: f64 = 3.2;
 /// How far a text may reach into the padding of its card before it is shortened.
 const OVERHANG: f64 = 4.0;
-/// The radius of the symbol of a store or a log.
-const SYMBOL: f64 = 6.5;
 
 impl Scene<'_> {
     /// A node with all that belongs to it, but without its timer.
@@ -73,7 +71,7 @@ impl Scene<'_> {
         let mut items = Vec::new();
         for (index, group) in self.layout.node_groups.iter().enumerate() {
             let Some(role) = self.info.roles.get(usize::from(group.role)) else { continue };
-            let counts = group.counts_by(role, self.frame, state::index);
+            let counts = group.counts(role, self.frame);
             let mut layers: Vec<Layer> =
                 node_group::pieces(group, role, &counts).into_iter().map(layer).collect();
             // The title follows the frame, and has the look of a node's label.
@@ -106,7 +104,7 @@ pub(super) fn past_fault_tag(layout: &Layout, node: &NodeFrame, owners: &Owners)
         // The present fault matters more.
         _ => return None,
     };
-    let (area, _) = layout.measures.mark(layout.build(node.id), ImpairmentKind::Clock, text.len());
+    let area = layout.measures.mark(layout.build(node.id), ImpairmentKind::Clock, text.len());
     let lift = if node.clock.is_some() { area.height() } else { 0.0 };
     Some(Tag { area: area.moved(point(0.0, -lift)), text, meaning })
 }
@@ -135,7 +133,7 @@ impl Painter<'_> {
         let Look { body: colour, is_solid, .. } = self.look;
         let plate = Path::rounded(self.card, self.measures.corner(self.build)).filled(Colour::Card);
         let body = if self.node.status == Status::Up {
-            let dashes = (Symbol::of(self.role) == Symbol::Outside).then_some("6 6");
+            let dashes = (Symbol::of(self.role) == Some(Symbol::Outside)).then_some("6 6");
             plate.stroked(colour, if is_solid { LEADER_BORDER } else { 1.5 }).dashed(dashes)
         } else {
             // Links would show through the tint.
@@ -155,13 +153,14 @@ impl Painter<'_> {
         };
         self.add("called", write(self.label, font, line, Colour::Ink));
 
-        let (symbol, scale) = (Symbol::of(self.role), self.measures.text_scale());
-        let centre = point(line.right - SYMBOL * scale, line.centre().y);
+        let scale = self.measures.text_scale();
+        let radius = symbol::RADIUS * scale;
+        let centre = point(line.right - radius, line.centre().y);
         let state = self.measures.caption(self.text_origin, self.build);
-        let is_free = line.left + self.measures.name_width(self.build) < centre.x - SYMBOL * scale
+        let is_free = line.left + self.measures.name_width(self.build) < centre.x - radius
             && state.is_some_and(|state| state.top > line.top);
-        if let Some(detail) = symbol.detail(SYMBOL).filter(|_| is_free) {
-            let icon = Path::new(symbol.body(SYMBOL) + &detail).stroked(Colour::Quiet, 1.0);
+        if is_free && let Some(icon) = Symbol::of(self.role).and_then(Symbol::icon) {
+            let icon = Path::new(icon).stroked(Colour::Quiet, 1.0);
             self.layers.push(Layer::path("detail", icon).scaled(centre, scale));
         }
     }
@@ -235,7 +234,7 @@ impl Painter<'_> {
         }
 
         let text = impairment.tag();
-        let (area, _) = self.measures.mark(self.build, impairment.kind, text.chars().count());
+        let area = self.measures.mark(self.build, impairment.kind, text.chars().count());
         self.tag(&text, area, &impairment.meaning);
     }
 
@@ -276,5 +275,5 @@ fn write(text: &str, font: Font, line: Rect, colour: Colour) -> Element {
 }
 
 fn layer(piece: Piece) -> Layer {
-    Layer { tooltip: piece.title, ..Layer::new(piece.class, shapes::elements(&piece.shapes)) }
+    Layer { tooltip: piece.title, ..Layer::new(piece.class, piece.elements) }
 }

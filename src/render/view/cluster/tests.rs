@@ -4,7 +4,6 @@ use super::*;
 use crate::drawing::Colour;
 use crate::drawing::colours::{self, Owners};
 use crate::geometry::Rect;
-use crate::layout::formation::card;
 use crate::text::words;
 use crate::timeline::Timeline;
 use crate::timeline::lane::{Period, Periods, RESTARTED};
@@ -168,19 +167,15 @@ fn miscoloured_nodes(sim: &dyn Sim, figure: &Figure, scene: &Scene) -> Vec<Strin
 
 fn texts(item: &Item, name: Option<&str>) -> Vec<(String, Rect)> {
     let layers = item.layers.iter().filter(|layer| name.is_none_or(|name| layer.name == name));
-    let texts = layers.flat_map(|layer| &layer.elements).filter_map(|element| match element {
-        Element::Text(text) if !text.text.is_empty() => {
-            Some((text.text.clone(), text.area().moved(item.at)))
-        }
-        _ => None,
-    });
-    texts.collect()
+    let texts = layers.flat_map(|layer| &layer.elements).filter_map(Element::as_text);
+    let written = texts.filter(|text| !text.text.is_empty());
+    written.map(|text| (text.text.clone(), text.area().moved(item.at))).collect()
 }
 
 /// The labels of messages at a moment, after checking that none covers a node, a node's text or another label.
 fn clear_labels(sim: &dyn Sim, scene: &Scene) -> Vec<String> {
     let layout = scene.layout;
-    let mut taken: Vec<Rect> = layout.drawn.iter().map(|id| card(layout, *id)).collect();
+    let mut taken: Vec<Rect> = layout.drawn.iter().map(|id| layout.card(*id)).collect();
     taken.extend(scene.nodes().iter().flat_map(|item| texts(item, None)).map(|(_, area)| area));
 
     let labels = texts(
@@ -244,7 +239,7 @@ fn card_defects(scene: &Scene, id: NodeId) -> Vec<String> {
                     layer.name == "called" && text.text != scene.frame.labels.of(id),
                     "is not its label",
                 ),
-                (layer.name != "mark" && !card(scene.layout, id).covers(area), "leaves its card"),
+                (layer.name != "mark" && !scene.layout.card(id).covers(area), "leaves its card"),
                 (taken.iter().any(|other| area.overlaps(*other)), "covers a text"),
             ];
             let failed = checks.iter().filter(|(has_failed, _)| *has_failed);

@@ -32,7 +32,7 @@ use scale::Scale;
 use state_counts::StateCounts;
 
 /// The history of a run, prepared for drawing.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Timeline {
     lanes: Vec<Lane>,
     /// The node groups, each with its own lane.
@@ -106,14 +106,8 @@ impl Timeline {
     pub fn new(nodes: usize) -> Timeline {
         Timeline {
             lanes: vec![Lane::default(); nodes],
-            state_counts: Vec::new(),
             counted_in: vec![None; nodes],
-            moments: Vec::new(),
-            violations: 0,
-            impairments: ImpairedPeriods::default(),
-            kinds: MessageKinds::default(),
-            checked: 0,
-            first: Vec::new(),
+            ..Timeline::default()
         }
     }
 
@@ -229,20 +223,8 @@ impl Timeline {
                 self.violations += 1;
                 self.moment(index, record, MomentKind::Violated(property));
             }
-            // These are drawn as impairments, and their actions are marked.
-            EventKind::Slowed(_) | EventKind::Wiped | EventKind::Clogged | EventKind::Unclogged => {
-            }
-            // These are too frequent to be marked.
-            EventKind::Sent { .. }
-            | EventKind::Delivered { .. }
-            | EventKind::Lost { .. }
-            | EventKind::Expired { .. }
-            | EventKind::Noted(_)
-            | EventKind::Invoked(_)
-            | EventKind::Completed(_)
-            | EventKind::Measured { .. }
-            | EventKind::Opened(_)
-            | EventKind::Closed(_) => {}
+            // Impairments are drawn apart, with their actions marked. The rest is too frequent to be marked.
+            _ => {}
         }
     }
 

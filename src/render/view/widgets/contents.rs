@@ -1,6 +1,7 @@
 //! The content of a node's widgets as text: the entries of its log, of its queue and of its tables.
 //! The drawing often has space for a few cells only.
 
+use super::{bucket, pool, table};
 use kernel::prose::noun;
 use pattern::widget::{Cell, Widget};
 
@@ -13,8 +14,8 @@ pub struct Contents {
     pub items: Vec<String>,
 }
 
-/// The content of a widget; `None` if it can only be drawn.
-pub fn contents(widget: &Widget) -> Option<Contents> {
+/// The content of a widget.
+pub fn contents(widget: &Widget) -> Contents {
     let full = |cells: &[Cell]| cells.iter().map(|cell| cell.full.clone()).collect::<Vec<_>>();
     let (heading, items) = match widget {
         Widget::Log(log) => {
@@ -38,42 +39,14 @@ pub fn contents(widget: &Widget) -> Option<Contents> {
             let of = queue.capacity.map_or(String::new(), |it| format!(" of {it}"));
             (format!("{}: {}{of} waiting", queue.name, queue.length), full(&queue.cells))
         }
-        Widget::Bucket(bucket) => (format!("{}: {}", bucket.name, bucket.text), Vec::new()),
-        Widget::Pool(pool) => {
-            let waiting = if pool.waiting > 0 {
-                format!(", {} waiting", pool.waiting)
-            } else {
-                String::new()
-            };
-            (
-                format!("{}: {} of {} busy{waiting}", pool.name, pool.busy, pool.size),
-                full(&pool.cells),
-            )
-        }
+        Widget::Bucket(bucket) => (bucket::words(bucket), Vec::new()),
+        Widget::Pool(pool) => (pool::words(pool), full(&pool.cells)),
         Widget::Table(table) => {
-            let row = |row: &pattern::widget::Row| {
-                let named = table.columns.iter().zip(&row.values);
-                let values: Vec<String> =
-                    named.map(|(name, value)| format!("{name} {value}")).collect();
-                let lock =
-                    row.lock.as_ref().map_or(String::new(), |by| format!(", locked by {by}"));
-                values.join(", ") + &lock
-            };
-            let rows = noun(table.length, "row");
-            (
-                format!("{}: {} {rows}", table.name, table.length),
-                table.rows.iter().map(row).collect(),
-            )
+            let heading = format!("{}: {} {}", table.name, table.length, noun(table.length, "row"));
+            (heading, table.rows.iter().map(|row| table::describe(row, table)).collect())
         }
-        Widget::Ledger(ledger) => {
-            let wrong = if ledger.wrong { ", which is wrong" } else { "" };
-            let items = ledger.entries.iter().map(|it| format!("{} {}", it.what, it.amount));
-            (format!("{}: {}{wrong}", ledger.name, ledger.balance), items.collect())
-        }
-        // The variables of the node say who owns which key.
-        Widget::Ring(_) => return None,
     };
-    Some(Contents { heading, items })
+    Contents { heading, items }
 }
 
 /// The previous value, next to the new one. For long values, only the part that differs.
@@ -108,7 +81,7 @@ mod tests {
             committed,
         };
         let log = LogView::new(1, [cell("put a=1", true), cell("put x=7", false)]);
-        let log = contents(&log.into()).expect("a log");
+        let log = contents(&log.into());
         let (last, before) = log.items.split_last().expect("entries");
         assert!(last.contains('7') && last.ends_with(", not committed"), "{last}");
         assert!(before.iter().any(|it| it.ends_with(", committed")), "{before:?}");

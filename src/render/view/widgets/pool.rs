@@ -9,7 +9,6 @@ use pattern::widget::PoolView;
 pub fn words(pool: &PoolView) -> String {
     let waiting = match pool.waiting {
         0 => String::new(),
-        1 => ", 1 waiting".into(),
         waiting => format!(", {waiting} waiting"),
     };
     format!("{}: {} of {} busy{waiting}", pool.name, pool.busy, pool.size)
@@ -22,6 +21,6 @@ pub fn draw(pool: &PoolView, room: Rect, size: f64, out: &mut Vec<Piece>) {
         waiting => (format!("{}/{} +{waiting} wait", pool.busy, pool.size), Tone::Trying),
     };
     let share = f64::from(pool.busy) / f64::from(pool.size.max(1));
-    let shapes = gauge(pool.name, &text, (share, tone), room, size);
-    out.push(Piece { class: "pool", title: words(pool), shapes });
+    let elements = gauge(pool.name, &text, (share, tone), room, size);
+    out.push(Piece { class: "pool", title: words(pool), elements });
 }

@@ -2,14 +2,11 @@
 //! another one.
 
 use super::*;
-use crate::geometry::Point;
+use crate::geometry::{Point, point};
 use crate::layout::formation::{Measures, NodeShape};
 use crate::shape::{LETTERS, extent};
-use pattern::declare::{Outline, Room, Tone};
-use pattern::widget::{
-    BucketView, LedgerEntry, LedgerView, LogCell, LogView, PoolView, QueueView, RingPoint,
-    RingView, Row, TableView,
-};
+use pattern::declare::{Room, Tone};
+use pattern::widget::{BucketView, LogCell, LogView, PoolView, QueueView, Row, TableView};
 
 fn cells(count: usize) -> Vec<Cell> {
     (0..count).map(|i| Cell::new(1_000 * i, format!("order {i}"), Tone::Trying)).collect()
@@ -29,13 +26,6 @@ fn samples(count: usize) -> Vec<Widget> {
         lock: i.is_multiple_of(2).then(|| format!("T{i}00")),
         tone: Tone::Trying,
     };
-    let entry = |i: usize| LedgerEntry {
-        what: format!("payment number {i}"),
-        amount: "-100000".into(),
-        tone: Tone::Bad,
-    };
-    let spot =
-        |i: usize| RingPoint { at: (i as u32).wrapping_mul(2_654_435_761), owner: (i % 5) as u8 };
     vec![
         Widget::Log(LogView { first: 98, cells: log.collect() }),
         Widget::Queue(QueueView {
@@ -64,19 +54,6 @@ fn samples(count: usize) -> Vec<Widget> {
             rows: (0..count).map(row).collect(),
             length: 2 * n,
         }),
-        Widget::Ring(RingView {
-            name: "hash ring",
-            ends: (0..count).map(spot).collect(),
-            keys: (0..2 * count).map(|i| spot(i + 100)).collect(),
-            owners: (0..5.min(count)).map(|i| format!("node{i}")).collect(),
-        }),
-        Widget::Ledger(LedgerView {
-            name: "the account of Alice".into(),
-            entries: (0..count).map(entry).collect(),
-            length: 2 * n,
-            balance: "$ -1000000".into(),
-            wrong: true,
-        }),
     ]
 }
 
@@ -87,26 +64,38 @@ fn rooms() -> impl Iterator<Item = (Rect, Measures)> {
         let measures = Measures { scale, cells, badges: true };
         (1..=8).flat_map(move |columns| (1..=6).map(move |rows| Room { columns, rows })).filter_map(
             move |room| {
-                let build = NodeShape { room, outline: Outline::Hexagon, ..NodeShape::SERVER };
+                let build = NodeShape { room, ..NodeShape::SERVER };
                 Some((measures.room(Point::default(), build)?, measures))
             },
         )
     })
 }
 
+/// The area of a [`Path::rounded`], which alone has four arcs.
+fn box_of(path: &Path) -> Option<Rect> {
+    let words = path.data.split(|c: char| c == ' ' || c.is_ascii_alphabetic());
+    let numbers: Vec<f64> = words.filter_map(|word| word.parse().ok()).collect();
+    let [x, y, across, radius, _, _, _, _, _, _, down, ..] = numbers[..] else { return None };
+    let end = point(x + across + radius, y + down + 2.0 * radius);
+    (path.data.matches('a').count() == 4).then(|| Rect::spanned(point(x - radius, y), end))
+}
+
 fn assert_clear(widgets: &[Widget], room: Rect, measures: Measures) {
     let pieces = pieces(widgets, room, measures);
-    let shapes: Vec<&Shape> = pieces.iter().flat_map(|piece| &piece.shapes).collect();
-    let mut texts: Vec<(Rect, &Shape)> = Vec::new();
-    for shape in shapes {
-        let Some(area) = extent(shape) else { continue };
-        assert!(room.grown(0.6).covers(area), "{shape:?} leaves {room:?}");
-        assert!(area.width() > -0.01 && area.height() > 0.0, "{shape:?} in {room:?}");
-        if let Shape::Text(text) = shape {
-            assert!(text.size >= LETTERS, "{text:?}");
+    let mut texts: Vec<(Rect, &Element)> = Vec::new();
+    for element in pieces.iter().flat_map(|piece| &piece.elements) {
+        let area = match element {
+            Element::Path(path) => box_of(path),
+            Element::Text(text) => Some(extent(text)),
+        };
+        let Some(area) = area else { continue };
+        assert!(room.grown(0.6).covers(area), "{element:?} leaves {room:?}");
+        assert!(area.height() > 0.0, "{element:?} in {room:?}");
+        if let Element::Text(text) = element {
+            assert!(text.font.size >= LETTERS, "{text:?}");
             let other = texts.iter().find(|(other, _)| other.grown(-0.3).overlaps(area));
-            assert!(other.is_none(), "{shape:?} covers {other:?} in {room:?}");
-            texts.push((area, shape));
+            assert!(other.is_none(), "{element:?} covers {other:?} in {room:?}");
+            texts.push((area, element));
         }
     }
 }
@@ -129,13 +118,8 @@ fn nothing_leaves_its_area_and_no_text_covers_another() {
 }
 
 fn texts(pieces: &[Piece]) -> Vec<&str> {
-    let shapes = pieces.iter().flat_map(|piece| &piece.shapes);
-    shapes
-        .filter_map(|shape| match shape {
-            Shape::Text(words) => Some(words.text.as_str()),
-            Shape::Box(..) | Shape::Path(..) | Shape::Dot(..) => None,
-        })
-        .collect()
+    let elements = pieces.iter().flat_map(|piece| &piece.elements);
+    elements.filter_map(Element::as_text).map(|text| text.text.as_str()).collect()
 }
 
 const USUAL: Measures = Measures { scale: 1.0, cells: 8, badges: true };
@@ -162,7 +146,8 @@ fn an_empty_queue_is_drawn_as_empty() {
     let queue = QueueView { name: "topic", ..QueueView::default() };
     assert_eq!(words(&Widget::Queue(queue.clone())), "topic: empty");
     let pieces = pieces(&[Widget::Queue(queue)], ROW, USUAL);
-    assert!(pieces[0].shapes.iter().any(|it| matches!(it, Shape::Box(_, _, Ink::Frame))));
+    let bar = Rect { left: 1.0, right: 95.0, bottom: 21.0, ..ROW };
+    assert!(pieces[0].elements.contains(&frame(bar, 3.0)));
 }
 
 #[test]
@@ -180,36 +165,6 @@ fn a_table_says_who_holds_its_rows_and_how_many_it_does_not_show() {
     assert_eq!(texts(&drawn(80.0)), ["row", "value", "a", "7", "T1", "b", "7", "c", "7", "d", "7"]);
     assert_eq!(texts(&drawn(60.0)), ["row", "value", "a", "7", "T1", "b", "7", "+2"]);
     assert_eq!(drawn(60.0)[1].title, "row a, value 7, locked by T1");
-}
-
-#[test]
-fn a_ledger_keeps_its_balance_and_its_newest_entries() {
-    let entry =
-        |what: &str| LedgerEntry { what: what.into(), amount: "-5".into(), tone: Tone::Bad };
-    let ledger = LedgerView {
-        name: "Alice".into(),
-        entries: vec![entry("a"), entry("b"), entry("c")],
-        length: 5,
-        balance: "85".into(),
-        wrong: true,
-    };
-    let room = Rect { bottom: 45.0, ..ROW };
-    let pieces = pieces(&[Widget::Ledger(ledger)], room, USUAL);
-    assert_eq!(texts(&pieces), ["Alice +3", "! 85", "b", "-5", "c", "-5"]);
-}
-
-#[test]
-fn the_parts_of_a_ring_belong_to_the_owners_of_their_ends() {
-    let end = |quarter: u32, owner| RingPoint { at: quarter << 30, owner };
-    let ring = RingView {
-        name: "hash ring",
-        ends: vec![end(1, 0), end(2, 1)],
-        keys: vec![end(0, 0)],
-        owners: vec!["n0".into(), "n1".into()],
-    };
-    // n0 owns everything after n1's end at a half, around to its own end at a quarter.
-    let text = "hash ring: n0 has 75 % and 1 key, n1 has 25 % and 0 keys";
-    assert_eq!(words(&Widget::Ring(ring)), text);
 }
 
 #[test]

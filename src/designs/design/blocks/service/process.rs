@@ -58,10 +58,6 @@ impl Process {
         self.phase == Phase::Crashed && self.supervisor.has_given_up
     }
 
-    pub fn phase(&self) -> Phase {
-        self.phase
-    }
-
     pub fn view(&self, view: &mut NodeView) {
         self.deploy.view(view);
         match self.phase {
@@ -261,11 +257,8 @@ impl Handler<'_, '_, '_> {
 
     fn scaling(&self) -> Option<&Scaling> {
         let (edge, _) = self.declared.autoscaler?;
-        if let Kind::Autoscaler(_, scaling) = &self.cx.callee(edge).kind {
-            Some(scaling)
-        } else {
-            None
-        }
+        let Kind::Autoscaler(_, scaling) = &self.cx.callee(edge).kind else { return None };
+        Some(scaling)
     }
 
     fn watched_signal(&self) -> Option<Signal> {

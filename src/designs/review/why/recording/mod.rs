@@ -20,7 +20,7 @@ use super::evidence::{BlockId, Edge, Impairment, Window};
 use super::faults::Fault;
 use super::symptom::Symptom;
 use super::system::System;
-use super::traces::{Mark, SpanRef, Trace, Traces};
+use super::traces::{Kind, Mark, SpanRef, Trace, Traces};
 pub use events::Subscription;
 pub use pools::Tenure;
 pub use replay::{Recording, horizon};
@@ -133,6 +133,12 @@ impl<'a> Run<'a> {
         Edge { from: span.parent().map_or(to, |call| self.block_of(call)), to }
     }
 
+    /// The broker whose event a span processes, if it does.
+    pub fn broker_of(&self, span: SpanRef) -> Option<BlockId> {
+        let Kind::Consumption(role) = span.kind else { return None };
+        Some(self.system.block_of_role(role))
+    }
+
     /// The load that has sent a request.
     pub fn load_of(&self, trace: &Trace) -> Option<BlockId> {
         let block = self.block_of(trace.root()?);
@@ -168,7 +174,7 @@ impl<'a> Run<'a> {
         is: &dyn Fn(&Fault) -> bool,
     ) -> Option<&'a Fault> {
         let mut faults = self.case.faults.iter();
-        faults.find(|fault| fault.overlaps(window) && is(fault) && fault.nodes().contains(&node))
+        faults.find(|fault| fault.overlaps(window) && is(fault) && fault.nodes.contains(&node))
     }
 
     /// Since when a fault impairs a node in some way, if it does during a window.

@@ -14,7 +14,7 @@ mod table;
 use super::drawing::{Element, Path, colours};
 use super::geometry::Rect;
 use super::layout::formation::Measures;
-use super::shape::{Anchor, Ink, cut, frame, line, settled, width};
+use super::shape::{Anchor, Ink, frame, line, settled, width};
 use pattern::declare::Tone;
 use pattern::widget::{Cell, Widget};
 

@@ -18,9 +18,10 @@ impl Pane {
         // page.
         let size = (self.timeline.width, self.timeline.page_height);
         let (visible, subject) = (self.timeline.visible(), self.metrics_subject());
+        let end = self.session.scenario().until.max(self.timeline.end_beside);
         let known = match self.stage() {
             Stage::Design => {
-                let scale = chart::scale(&self.session, self.timeline.width, visible);
+                let scale = chart::scale(&self.session, self.timeline.width, visible, end);
                 let sim = self.session.sim();
                 (
                     metrics::progress(sim.samples(), &scale),
@@ -31,7 +32,7 @@ impl Pane {
         };
         let charted = Charted {
             edition: self.session.edition(),
-            until: self.session.scenario().until,
+            until: (self.session.scenario().until, end),
             unrecorded: self.session.unrecorded_verdicts().map(|(_, at, _)| at).max(),
             divergence: self.timeline.divergence,
             scales_beside: self.timeline.scales_beside.clone(),
@@ -49,7 +50,7 @@ impl Pane {
             &mut self.session,
             (&self.timeline.history, &owners),
             size,
-            visible,
+            (visible, end),
             subject,
         );
         chart.divergence = self.timeline.divergence;

@@ -25,15 +25,19 @@ impl Pane {
 }
 
 impl Model {
-    /// Gives the charts of both panes the same scales; true if one has changed.
+    /// Gives the timelines and charts of both panes the same scales; true if one has changed.
     pub fn match_chart_scales(&mut self) -> bool {
-        let scales = |pane: &Pane| pane.timeline.chart.metrics.as_ref().map(|it| it.scales());
-        let mut all: Vec<_> = self.panes.iter().map(|it| scales(it).unwrap_or_default()).collect();
-        all.resize(2, Vec::new());
+        let needs = |pane: &Pane| {
+            let scales = pane.timeline.chart.metrics.as_ref().map(|it| it.scales());
+            (scales.unwrap_or_default(), pane.session.scenario().until)
+        };
+        let mut all = Vec::from_iter(self.panes.iter().map(needs));
+        all.resize(2, Default::default());
         let mut changed = false;
-        for (pane, beside) in self.panes.iter_mut().zip(all.into_iter().rev()) {
-            if pane.timeline.scales_beside != beside {
-                (pane.timeline.state.scales_beside, changed) = (beside, true);
+        for (pane, (scales, end)) in self.panes.iter_mut().zip(all.into_iter().rev()) {
+            let state = &mut pane.timeline.state;
+            if (&state.scales_beside, state.end_beside) != (&scales, end) {
+                (state.scales_beside, state.end_beside, changed) = (scales, end, true);
                 pane.draw_chart();
             }
         }

@@ -6,6 +6,7 @@ use crate::command::{Command, Edit};
 use crate::comparison::command::{CompareWith, ComparisonCommand};
 use crate::effect::Effect;
 use crate::model::Model;
+use crate::pane::Pane;
 use crate::sandbox::lesson::Lesson;
 use crate::sandbox::live_tests::{
     card, compare_with_golden, expectations, headline, perform, press, watch,
@@ -276,6 +277,11 @@ fn the_table_can_be_stopped_and_a_row_opens_beside_the_run() {
     let without =
         Vec::from_iter(model.panes.iter().map(|pane| pane.session.scenario().setup.without.len()));
     assert_eq!((without, model.whatif.is_open, model.next_step()), (vec![0, 1], false, None));
+
+    let ends = |end: fn(&Pane) -> Time| Vec::from_iter(model.panes.iter().map(end));
+    let runs = ends(|pane| pane.session.scenario().until);
+    assert_ne!(runs[0], runs[1]);
+    assert_eq!(ends(|pane| pane.timeline.chart.scale.to), [runs[0].max(runs[1]); 2]);
 }
 
 #[test]

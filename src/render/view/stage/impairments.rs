@@ -99,11 +99,15 @@ impl Measures {
         let (card, letters) = (self.footprint(Point::default(), build), self.letters());
         let (width, height) = (8.0 + 0.6 * letters * characters as f64, 1.3 * letters);
         // Long tags grow away from each other, and from the sign of a verdict.
-        let ending_by = |right: f64| (card.left - 8.0).min(right - width);
         let divide = card.right - 3.0 * letters;
         let (left, top) = match kind {
-            ImpairmentKind::Clock => (ending_by(card.right - 13.0), card.top + 4.0 - height),
-            ImpairmentKind::Slow => (ending_by(divide - 2.0), card.bottom - 4.0),
+            // The dial of a timer has the corner.
+            ImpairmentKind::Clock => {
+                ((card.left + 9.0).min(card.right - 13.0 - width), card.top + 4.0 - height)
+            }
+            ImpairmentKind::Slow => {
+                ((card.left - 8.0).min(divide - 2.0 - width), card.bottom - 4.0)
+            }
             ImpairmentKind::Clogged => (divide, card.bottom - 4.0),
         };
         Rect { left, top, right: left + width, bottom: top + height }

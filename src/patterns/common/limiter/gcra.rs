@@ -2,9 +2,7 @@
 //! which the next request would come at the exact rate. A request that comes too long before it is
 //! rejected. The decisions are those of a token bucket.
 //!
-//! After ITU-T I.371 (ATM traffic control), with the answers of redis-cell: how many more requests
-//! would pass, when to try again, and when the limiter will be completely reset. Time is an
-//! argument.
+//! After ITU-T I.371 (ATM traffic control). Time is an argument.
 
 use super::rate::Rate;
 use kernel::time::{Duration, Time};
@@ -26,42 +24,19 @@ pub struct Quota {
     pub capped: bool,
 }
 
-/// The decision about a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Answer {
-    /// Whether it was turned away.
-    pub limited: bool,
-    /// How many more would pass now.
-    pub remaining: u32,
-    /// When the limiter will be completely reset.
-    pub reset_after: Duration,
-    /// When the request would pass; `None` if it has passed, or never will.
-    pub retry_after: Option<Duration>,
-}
-
 impl Gcra {
-    /// Admits or rejects a request of this weight.
-    pub fn take(&mut self, quota: &Quota, weight: u32, now: Time) -> Answer {
+    /// Whether a request of this weight passes.
+    pub fn take(&mut self, quota: &Quota, weight: u32, now: Time) -> bool {
         let rate = &quota.rate;
         let at = rate.units_in(Duration(now.0));
-        let increment = rate.units(weight);
-        let tolerance = rate.units(quota.limit);
         // The request moves the theoretical arrival time ahead, and passes if that stays within the tolerance.
         let from = if quota.capped { self.tat.max(at) } else { self.tat };
-        let next = from + increment;
-        let early = next - tolerance - at;
-        let limited = early > 0;
-        if !limited {
+        let next = from + rate.units(weight);
+        let passes = next - at <= rate.units(quota.limit);
+        if passes {
             self.tat = next;
         }
-        let ahead = (self.tat - at).max(0);
-        let never = increment > tolerance;
-        Answer {
-            limited,
-            remaining: ((tolerance - ahead).max(0) / rate.units(1).max(1)) as u32,
-            reset_after: rate.time_for(ahead),
-            retry_after: (limited && !never).then(|| rate.time_for(early)),
-        }
+        passes
     }
 
     /// How far the theoretical arrival time is ahead, in thousandths of a request.
@@ -88,7 +63,7 @@ mod tests {
         let (mut now, mut admitted) = (Time::ZERO, 0);
         for _ in 0..10_000 {
             now += rng.between(Duration::ZERO, Duration::millis(200));
-            let passed = !gcra.take(&quota, 1, now).limited;
+            let passed = gcra.take(&quota, 1, now);
             assert_eq!(passed, tokens.take(&bucket, 1, now), "at {now}");
             admitted += u32::from(passed);
         }

@@ -30,9 +30,4 @@ impl Rate {
     pub fn time_for(&self, units: i64) -> Duration {
         Duration((units.max(0) as u64).div_ceil(u64::from(self.count.max(1))))
     }
-
-    /// The time from one to the next, rounded down.
-    pub fn interval(&self) -> Duration {
-        Duration(self.per.0 / u64::from(self.count.max(1)))
-    }
 }

@@ -15,11 +15,6 @@ pub struct SlidingCounter {
 }
 
 impl SlidingCounter {
-    /// A counter with known counts for this window and the previous one.
-    pub fn with(window: u64, before: u32, count: u32) -> SlidingCounter {
-        SlidingCounter { window, before, count }
-    }
-
     /// Counts a request, if the estimate stays within the limit.
     pub fn take(&mut self, limit: u32, length: Duration, now: Time) -> bool {
         let estimate = self.estimate(length, now);
@@ -40,9 +35,9 @@ impl SlidingCounter {
         u64::from(self.before) * (length - now.0 % length) + u64::from(self.count) * length
     }
 
-    /// What was counted in the window before, and in the present one.
-    pub fn counts(&self) -> (u32, u32) {
-        (self.before, self.count)
+    /// How many were counted in the present window.
+    pub fn count(&self) -> u32 {
+        self.count
     }
 }
 
@@ -54,7 +49,7 @@ mod tests {
     fn the_estimate_is_that_of_cloudflare_s_example() {
         // 42 in the minute before, 18 in the first quarter of this one: 42 · 45/60 + 18 = 49.5.
         let minute = Duration::secs(60);
-        let mut counter = SlidingCounter::with(7, 42, 18);
+        let mut counter = SlidingCounter { window: 7, before: 42, count: 18 };
         let now = Time(7 * minute.0 + 15_000_000);
         assert_eq!(counter.estimate(minute, now) * 10 / minute.0, 495);
         assert!(counter.clone().take(51, minute, now));
@@ -63,7 +58,7 @@ mod tests {
 
     #[test]
     fn a_window_without_requests_is_forgotten() {
-        let mut counter = SlidingCounter::with(1, 9, 9);
+        let mut counter = SlidingCounter { window: 1, before: 9, count: 9 };
         assert_eq!(counter.estimate(Duration::secs(1), Time(3_500_000)), 0);
     }
 }

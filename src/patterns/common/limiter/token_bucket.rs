@@ -2,16 +2,15 @@
 //! request takes one. After a pause a whole bucket may be used at once; in the long run the rate
 //! holds.
 //!
-//! As in Go's `x/time/rate`, reservations may leave the bucket in debt, and a clock that is set
-//! back adds nothing. Time is an argument.
+//! As in Go's `x/time/rate`, a clock that is set back adds nothing. Time is an argument.
 
 use super::rate::Rate;
-use kernel::time::{Duration, Time};
+use kernel::time::Time;
 
 /// A bucket.
 #[derive(Clone, Debug, Hash)]
 pub struct TokenBucket {
-    /// In units: see [`Rate`]. Below zero after a reservation.
+    /// In units: see [`Rate`].
     level: i64,
     last: Time,
 }
@@ -39,63 +38,22 @@ impl TokenBucket {
         let wanted = bucket.rate.units(tokens);
         let enough = self.level >= wanted;
         if enough {
-            self.use_up(wanted, now);
+            self.level -= wanted;
+            // From now on time counts by the clock as it is, set back or not.
+            self.last = now;
         }
         enough
-    }
-
-    /// Takes as many of these tokens as are there.
-    pub fn take_some(&mut self, bucket: &Bucket, tokens: u32, now: Time) -> u32 {
-        let granted = tokens.min(self.tokens(bucket, now));
-        if granted > 0 {
-            self.use_up(bucket.rate.units(granted), now);
-        }
-        granted
-    }
-
-    /// Takes tokens in advance, if the wait for them is not too long. Returns when they will be
-    /// available.
-    pub fn reserve(
-        &mut self,
-        bucket: &Bucket,
-        tokens: u32,
-        longest: Option<Duration>,
-        now: Time,
-    ) -> Option<Time> {
-        self.fill(bucket, now);
-        if tokens > bucket.burst {
-            return None;
-        }
-        let left = self.level - bucket.rate.units(tokens);
-        let wait = bucket.rate.time_for(-left);
-        if longest.is_some_and(|longest| wait > longest) {
-            return None;
-        }
-        self.use_up(bucket.rate.units(tokens), now);
-        Some(now + wait)
-    }
-
-    /// Takes tokens out. From then on time counts by the clock as it is now, set back or not.
-    fn use_up(&mut self, units: i64, now: Time) {
-        self.level -= units;
-        self.last = now;
     }
 
     /// How many whole tokens there are.
     pub fn tokens(&mut self, bucket: &Bucket, now: Time) -> u32 {
         self.fill(bucket, now);
-        (self.level.max(0) / bucket.rate.units(1)) as u32
-    }
-
-    /// How long it takes until there is a token.
-    pub fn next_token(&mut self, bucket: &Bucket, now: Time) -> Duration {
-        self.fill(bucket, now);
-        bucket.rate.time_for(bucket.rate.units(1) - self.level)
+        (self.level / bucket.rate.units(1)) as u32
     }
 
     /// The level after the last use, in thousandths of a token.
     pub fn thousandths(&self, bucket: &Bucket) -> u64 {
-        (self.level.max(0) as u64).saturating_mul(1_000) / bucket.rate.units(1).max(1) as u64
+        (self.level as u64).saturating_mul(1_000) / bucket.rate.units(1).max(1) as u64
     }
 
     /// Brings it up to date. A clock that was set back changes nothing, so that the time it shows
@@ -114,6 +72,7 @@ impl TokenBucket {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use kernel::time::Duration;
 
     #[test]
     fn a_clock_that_is_set_back_brings_no_token() {

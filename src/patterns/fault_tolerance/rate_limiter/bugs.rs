@@ -26,11 +26,10 @@ impl Planted for RateLimiter {
             property: "shared-limit",
             what: "A gateway takes the store's count for that before its increment.",
             scenario: OVERLOAD,
-            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Count { count, .. } = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Count { count, .. } = message {
                     *count -= 1;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -49,11 +48,7 @@ impl Planted for RateLimiter {
             property: "requests-admitted",
             what: "The leaky bucket leaks only when a request arrives.",
             scenario: "pattern rate-limiter clients=1 every=0ms\nat 0.5s input c0 burst 10\nuntil 15s",
-            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
-                if timer != Timer::Leak {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| timer == Timer::Leak),
         },
         Bug {
             property: "requests-admitted",

@@ -166,12 +166,12 @@ impl Algorithm {
     fn take(&mut self, params: &RateLimiter, now: Time) -> Option<Time> {
         let limit = u32::from(params.limit);
         let passes = match self {
-            Algorithm::LeakyBucket(bucket) => return bucket.take_exact(&params.leak(), now),
+            Algorithm::LeakyBucket(bucket) => return bucket.take(&params.leak(), now),
             Algorithm::TokenBucket(bucket) => bucket.take(&params.bucket(), 1, now),
             Algorithm::FixedWindow(counter) => counter.take(limit, params.window, now),
             Algorithm::SlidingLog(log) => log.take(limit, params.window, now),
             Algorithm::SlidingCounter(counter) => counter.take(limit, params.window, now),
-            Algorithm::Gcra(gcra) => !gcra.take(&params.quota(), 1, now).limited,
+            Algorithm::Gcra(gcra) => gcra.take(&params.quota(), 1, now),
         };
         passes.then_some(now)
     }
@@ -200,7 +200,7 @@ impl RateLimiter {
     }
 
     fn leak(&self) -> Leak {
-        Leak { rate: self.rate(), room: Some(self.burst.into()), slack: 0 }
+        Leak { rate: self.rate(), room: self.burst.into() }
     }
 
     pub(crate) fn quota(&self) -> Quota {

@@ -15,8 +15,6 @@ use pattern::macros::states;
 pub struct Config {
     /// What opens it.
     pub trip: Trip,
-    /// How often a closed circuit forgets what it has counted; never if zero.
-    pub interval: Duration,
     /// How long it stays open before it lets probes through.
     pub reset: Duration,
     /// How many calls a half-open circuit lets through; that many successes close it.
@@ -42,7 +40,6 @@ impl Config {
     pub const fn new(trip: Trip, reset: Duration) -> Config {
         Config {
             trip,
-            interval: Duration::ZERO,
             reset,
             probes: 1,
             probe_limit: true,
@@ -61,8 +58,6 @@ impl Config {
 pub enum Trip {
     /// This many consecutive failures; a slow call is a failure.
     Consecutive(u32),
-    /// At least this share of failures among at least this many calls since the counts began.
-    Ratio(u32, Ppm),
     /// At least this share of failures, or of slow calls, among the last this many calls.
     Window(u16, Ppm),
 }
@@ -76,7 +71,7 @@ pub struct Breaker {
     counts: Counts,
     window: Window,
     recent: TimeWindow,
-    /// When the state or the counts expire, if they do.
+    /// The last moment of the reset timeout, while it is open.
     expiry: Option<Time>,
 }
 
@@ -135,7 +130,7 @@ impl Breaker {
     pub fn new(config: &Config, now: Time) -> Breaker {
         let size = match config.trip {
             Trip::Window(size, _) => size,
-            Trip::Consecutive(_) | Trip::Ratio(..) => 1,
+            Trip::Consecutive(_) => 1,
         };
         let mut breaker = Breaker {
             state: State::Closed,
@@ -145,19 +140,14 @@ impl Breaker {
             recent: TimeWindow::default(),
             expiry: None,
         };
-        breaker.begin(config, now);
+        breaker.enter(config, State::Closed, now);
         breaker
     }
 
     /// The state at a time: an open circuit is half-open once its time is up.
     pub fn state(&mut self, config: &Config, now: Time) -> State {
         if self.expiry.is_some_and(|expiry| expiry < now) {
-            match self.state {
-                State::Closed => self.begin(config, now),
-                State::Open => self.enter(config, State::HalfOpen, now),
-                // This state ends only by results of probes.
-                State::HalfOpen => {}
-            }
+            self.enter(config, State::HalfOpen, now);
         }
         self.state
     }
@@ -264,17 +254,12 @@ impl Breaker {
     /// When it will have been open for long enough, while it is open.
     pub fn half_open_at(&self) -> Option<Time> {
         // It is open up to and including its expiry.
-        self.expiry.filter(|_| self.state == State::Open).map(|expiry| expiry + Duration(1))
+        self.expiry.map(|expiry| expiry + Duration(1))
     }
 
     fn trips(&self, config: &Config) -> bool {
-        let Counts { requests, failures, consecutive_failures, .. } = self.counts;
         match config.trip {
-            Trip::Consecutive(most) => consecutive_failures >= most,
-            Trip::Ratio(least, share) => {
-                let failed = u64::from(failures) * u64::from(Ppm::ONE.0);
-                requests >= least && failed >= u64::from(requests) * u64::from(share.0)
-            }
+            Trip::Consecutive(most) => self.counts.consecutive_failures >= most,
             Trip::Window(size, share) => {
                 let (calls, rate) = self.rate();
                 calls >= config.min_calls.unwrap_or(size).into() && rate >= share
@@ -282,22 +267,14 @@ impl Breaker {
         }
     }
 
+    /// A generation begins, in this state.
     fn enter(&mut self, config: &Config, state: State, now: Time) {
         self.state = state;
-        self.begin(config, now);
-    }
-
-    /// A generation begins.
-    fn begin(&mut self, config: &Config, now: Time) {
         self.generation += 1;
         self.counts = Counts::default();
         self.window.clear();
         self.recent = TimeWindow::default();
-        self.expiry = match self.state {
-            State::Closed => (config.interval > Duration::ZERO).then(|| now + config.interval),
-            State::Open => Some(now + config.reset),
-            State::HalfOpen => None,
-        };
+        self.expiry = (state == State::Open).then(|| now + config.reset);
     }
 }
 

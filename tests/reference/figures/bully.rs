@@ -1,8 +1,8 @@
 //! How many messages an election of Bully takes, compared with the numbers in its paper: the leader
 //! of `n` nodes has failed, and only one node notices and starts an election.
 
+use super::sent;
 use crate::common;
-use kernel::record::EventKind;
 use kernel::time::Time;
 
 /// The number of election messages after the leader has crashed and this node starts an election.
@@ -14,8 +14,7 @@ fn messages(nodes: u16, notices: u16) -> usize {
     );
     let sim = common::run(&text);
     let heartbeat = 3;
-    let counts = |what| matches!(what, EventKind::Sent { kind, .. } if kind != heartbeat);
-    sim.records().iter().filter(|it| it.at >= Time(1_000_000) && counts(it.what)).count()
+    sent(sim.as_ref()).filter(|&(at, kind)| at >= Time(1_000_000) && kind != heartbeat).count()
 }
 
 /// The lowest node notices, and each node above it starts an election too.

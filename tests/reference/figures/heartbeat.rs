@@ -1,6 +1,7 @@
 //! How long it takes heartbeats to detect a failure, and how many messages they need, compared with
 //! the formulas.
 
+use super::{measured, sent};
 use crate::common::run;
 use kernel::record::EventKind;
 use kernel::time::{Duration, Time};
@@ -54,9 +55,8 @@ fn pulling_costs_twice_what_pushing_costs() {
                 "pattern heartbeat workers={workers} mode={mode} interval=500ms service=0ms\n\
                  until 6s"
             ));
-            let (from, to) = (Time(1_000_000), Time(6_000_000));
-            let sent = sim.records().iter().filter(|it| it.at >= from && it.at < to);
-            let sent = sent.filter(|it| matches!(it.what, EventKind::Sent { .. })).count() as u64;
+            let period = Time(1_000_000)..Time(6_000_000);
+            let sent = sent(sim.as_ref()).filter(|(at, _)| period.contains(at)).count() as u64;
             assert_eq!(sent, 10 * workers * messages, "{workers} workers, {mode}");
         }
     }
@@ -76,12 +76,8 @@ fn the_registry_s_work_grows_with_the_number_of_workers() {
                  line=10000\nuntil 5s",
                 thousands * 1_000
             ));
-            let busy = sim.records().iter().rev().find_map(|it| match it.what {
-                EventKind::Measured { metric: BUSY, value } => Some(value),
-                _ => None,
-            });
             let expected = 10 * thousands * messages;
-            let found = busy.expect("it is measured");
+            let found = measured(sim.as_ref(), BUSY).pop().expect("it is measured");
             assert!(found.abs_diff(expected) <= 1, "{thousands}000 workers, {mode}: {found} %");
         }
     }

@@ -2,15 +2,13 @@
 //! round robin without health checks serves 65 % of the requests.
 
 use crate::common;
-use kernel::record::EventKind;
 use kernel::time::Time;
 use run::Sim;
 
 /// The number of messages of a kind that were sent up to ten seconds, or up to the end.
 fn sent(sim: &dyn Sim, name: &str, until: Time) -> usize {
     let is = |kind: u8| sim.info().messages[usize::from(kind)].name == name;
-    let sent = |what| matches!(what, EventKind::Sent { kind, .. } if is(kind));
-    sim.records().iter().filter(|record| record.at <= until && sent(record.what)).count()
+    super::sent(sim).filter(|&(at, kind)| at <= until && is(kind)).count()
 }
 
 /// A server takes 600 ms for a request, and there are 200 requests a second for ten seconds. Requests that the

@@ -1,7 +1,7 @@
 //! The costs of Multi-Paxos, compared with the literature.
 
+use super::sent;
 use crate::common;
-use kernel::record::EventKind;
 
 /// Paxos takes 4(n − 1) messages for a choice, if the proposer accepts too. A stable leader saves the half of
 /// them for each command but the first.
@@ -17,16 +17,8 @@ fn a_stable_leader_needs_half_of_the_messages() {
                  network latency=10ms\n{inputs}until 1s"
             ));
             let phases = ["Prepare", "Promise", "Accept", "Accepted"];
-            let count = |name: &&str| {
-                let is_sent = |what: &EventKind| match what {
-                    EventKind::Sent { kind, .. } => {
-                        run.info().messages[usize::from(*kind)].name == *name
-                    }
-                    _ => false,
-                };
-                run.records().iter().filter(|it| is_sent(&it.what)).count()
-            };
-            let sent: usize = phases.iter().map(count).sum();
+            let name = |kind: u8| run.info().messages[usize::from(kind)].name;
+            let sent = sent(run.as_ref()).filter(|&(_, kind)| phases.contains(&name(kind))).count();
             assert_eq!(sent, 4 * (servers - 1) + 2 * (servers - 1) * (commands - 1));
         }
     }

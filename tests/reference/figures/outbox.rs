@@ -2,8 +2,8 @@
 //! events with polling and with tailing the log, and the number of duplicates due to lost
 //! acknowledgements.
 
+use super::measured;
 use crate::common;
-use kernel::record::EventKind;
 use run::Sim;
 use transactions::outbox::Metric;
 
@@ -18,17 +18,8 @@ fn four_minutes(settings: &str, actions: &str) -> Box<dyn Sim> {
     common::run(&text)
 }
 
-/// All values of a metric.
-fn values(sim: &dyn Sim, metric: Metric) -> Vec<u64> {
-    let measured = sim.records().iter().filter_map(|record| match record.what {
-        EventKind::Measured { metric: it, value } if it == metric as u8 => Some(u64::from(value)),
-        _ => None,
-    });
-    measured.collect()
-}
-
-fn mean(values: &[u64]) -> u64 {
-    values.iter().sum::<u64>() / values.len() as u64
+fn mean(values: &[u32]) -> u32 {
+    values.iter().sum::<u32>() / values.len() as u32
 }
 
 /// A commit waits for the next poll for half an interval on average; with a log, it is sent at
@@ -37,8 +28,8 @@ fn mean(values: &[u64]) -> u64 {
 #[test]
 fn polling_adds_half_its_interval_to_the_way_of_an_event() {
     let polled =
-        values(four_minutes("mode=polling relay_interval=200ms", "").as_ref(), Metric::Delay);
-    let tailed = values(four_minutes("mode=log-tailing", "").as_ref(), Metric::Delay);
+        measured(four_minutes("mode=polling relay_interval=200ms", "").as_ref(), Metric::Delay);
+    let tailed = measured(four_minutes("mode=log-tailing", "").as_ref(), Metric::Delay);
     assert!(polled.len() > 600 && tailed.len() > 600, "{} and {}", polled.len(), tailed.len());
     let added = mean(&polled) - mean(&tailed);
     assert!((90..=110).contains(&added), "polling adds {added} ms");
@@ -50,14 +41,14 @@ fn polling_adds_half_its_interval_to_the_way_of_an_event() {
 #[test]
 fn lost_acknowledgements_come_back_as_duplicates_and_no_effect_is_doubled() {
     let sim = four_minutes("mode=log-tailing", "at 0s link b0>r0 loss=20%\n");
-    let count = |metric| values(sim.as_ref(), metric).len();
+    let count = |metric| measured(sim.as_ref(), metric).len();
     let (committed, published) = (count(Metric::Committed), count(Metric::Published));
     let per_cent = published * 100 / committed;
     assert!(committed > 600, "{committed} changes");
     assert!((116..=134).contains(&per_cent), "{published} events of {committed} changes");
     let took_effect = count(Metric::Delay);
     assert!(took_effect + 8 >= committed && took_effect <= committed, "{took_effect} effects");
-    let unacknowledged = values(sim.as_ref(), Metric::Lag).last().copied().unwrap_or_default();
+    let unacknowledged = measured(sim.as_ref(), Metric::Lag).last().copied().unwrap_or_default();
     let unprocessed = published - took_effect - count(Metric::Absorbed);
-    assert!(unprocessed as u64 <= unacknowledged, "{unprocessed} events are neither");
+    assert!(unprocessed as u32 <= unacknowledged, "{unprocessed} events are neither");
 }

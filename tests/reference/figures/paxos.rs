@@ -1,7 +1,7 @@
 //! The costs of Paxos, compared with the literature.
 
+use super::sent;
 use crate::common;
-use kernel::record::EventKind;
 
 /// Four messages for each acceptor; the literature's 4(n − 1) has a proposer that is an acceptor too.
 #[test]
@@ -9,8 +9,6 @@ fn a_choice_takes_four_messages_an_acceptor() {
     for acceptors in 1..=9 {
         let run =
             common::run(&format!("pattern paxos proposers=1 acceptors={acceptors}\nuntil 1s"));
-        let sent =
-            run.records().iter().filter(|it| matches!(it.what, EventKind::Sent { .. })).count();
-        assert_eq!(sent, 4 * acceptors);
+        assert_eq!(sent(run.as_ref()).count(), 4 * acceptors);
     }
 }

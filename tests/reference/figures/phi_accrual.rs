@@ -1,5 +1,6 @@
 //! φ compared with the tests of Akka's failure detector and with Cassandra's formula.
 
+use super::list;
 use crate::corpora;
 use coordination::shared::detector::{Intervals, exponential, normal};
 use kernel::time::Duration;
@@ -8,10 +9,6 @@ use serde_json::Value;
 /// A number of milliseconds.
 fn millis(value: &Value) -> Duration {
     Duration((value.as_f64().expect("a number") * 1_000.0).round() as u64)
-}
-
-fn list(value: &Value) -> &Vec<Value> {
-    value.as_array().expect("a list")
 }
 
 #[test]

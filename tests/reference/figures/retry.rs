@@ -4,6 +4,7 @@
 //!
 //! The seeds are fixed, so the results do not change; each tolerance has a reason.
 
+use super::sent;
 use crate::{common, corpora};
 use ::common::backoff::{Backoff, Strategy};
 use kernel::ids::Seed;
@@ -94,11 +95,7 @@ fn attempts_at_independent_failures_are_a_geometric_sum() {
         7,
     );
     let sim = common::run_to(&scenario, kernel::time::Time(25_000_000));
-    let attempts = sim
-        .records()
-        .iter()
-        .filter(|it| matches!(it.what, EventKind::Sent { kind: 0 | 1, .. }))
-        .count();
+    let attempts = sent(sim.as_ref()).filter(|(_, kind)| matches!(kind, 0 | 1)).count();
     let calls = sim.history().len();
     assert_eq!(calls, 50 * 200);
     assert!(sim.history().iter().all(|operation| operation.answer.is_some()));

@@ -1,11 +1,11 @@
 //! The sequences that Garcia-Molina and Salem allow for a saga (section 2), step by step, their
 //! number of messages, how long others can see a partial saga, and how many sagas succeed if services fail.
 
+use super::{measured, sent};
 use crate::common;
 use kernel::record::EventKind;
 use run::Sim;
-use transactions::saga_orchestration::Kind;
-use transactions::saga_orchestration::Metric;
+use transactions::saga_orchestration::{Kind, Metric};
 
 /// Runs one saga; the step `failing` is refused, or none if it is 0.
 fn run(model: &str, failing: usize) -> Box<dyn Sim> {
@@ -54,9 +54,7 @@ fn a_saga_is_all_its_steps_or_those_before_the_failure_and_their_compensations()
 fn a_saga_takes_two_messages_for_each_step_and_each_compensation() {
     for (model, steps) in MODELS {
         for failing in 0..=steps {
-            let sim = run(model, failing);
-            let sent =
-                sim.records().iter().filter(|it| matches!(it.what, EventKind::Sent { .. })).count();
+            let sent = sent(run(model, failing).as_ref()).count();
             let asked = if failing == 0 { steps } else { failing + failing - 1 };
             assert_eq!(sent, 2 * asked + 2, "{model}, {failing}");
         }
@@ -69,13 +67,7 @@ fn a_saga_takes_two_messages_for_each_step_and_each_compensation() {
 fn the_window_lasts_for_what_is_asked_after_the_first_step() {
     for (model, steps) in MODELS {
         for failing in 0..=steps {
-            let sim = run(model, failing);
-            let window = sim.records().iter().find_map(|record| match record.what {
-                EventKind::Measured { metric, value } if metric == u8::from(Metric::Window) => {
-                    Some(value)
-                }
-                _ => None,
-            });
+            let window = measured(run(model, failing).as_ref(), Metric::Window).first().copied();
             let asked = if failing == 0 { steps } else { failing + failing - 1 };
             // If the first step is refused, there is no partial saga.
             let expected = (failing != 1).then(|| 60 * (asked as u32 - 1));
@@ -99,10 +91,7 @@ fn ended(retries: u16) -> (u32, u32) {
 /// How many sagas of a scenario are completed, and how many are compensated.
 fn outcomes(text: &str) -> (u32, u32) {
     let sim = common::run(text);
-    let count = |wanted: Metric| {
-        let of = |what: &EventKind| matches!(*what, EventKind::Measured { metric, .. } if metric == u8::from(wanted));
-        sim.records().iter().filter(|record| of(&record.what)).count() as u32
-    };
+    let count = |metric: Metric| measured(sim.as_ref(), metric).len() as u32;
     (count(Metric::Completed), count(Metric::Compensated))
 }
 

@@ -1,20 +1,10 @@
 //! The costs of two-phase commit, compared with the literature: messages without failures, and how
 //! long rows stay locked with one.
 
-use crate::common;
-use kernel::record::{EventKind, Records};
+use super::{measured, sent};
+use crate::common::run;
 use transactions::two_phase_commit::Metric;
 use transactions::two_phase_commit::message::Kind;
-
-/// The records of a scenario with these lines.
-fn records(lines: &str) -> Records {
-    common::run(lines).records().clone()
-}
-
-fn sent(records: &Records, kind: Kind) -> usize {
-    let is = |what| matches!(what, EventKind::Sent { kind: sent, .. } if sent == kind as u8);
-    records.iter().filter(|it| is(it.what)).count()
-}
 
 /// A transaction that writes a row at each of `n` participants.
 fn transaction(n: u8) -> String {
@@ -30,11 +20,12 @@ fn transaction(n: u8) -> String {
 #[test]
 fn a_commit_without_failures_takes_four_messages_a_participant() {
     for n in 2..=8_u8 {
-        let records = records(&format!("{}\nuntil 1s", transaction(n)));
+        let sim = run(&format!("{}\nuntil 1s", transaction(n)));
         let of_each = [Kind::Prepare, Kind::VoteYes, Kind::Commit, Kind::Ack];
-        let of_each = of_each.map(|kind| sent(&records, kind));
-        assert_eq!(of_each, [usize::from(n); 4], "{n} participants");
-        let all = records.iter().filter(|it| matches!(it.what, EventKind::Sent { .. })).count();
+        let count =
+            |wanted: Kind| sent(sim.as_ref()).filter(|&(_, kind)| kind == wanted as u8).count();
+        assert_eq!(of_each.map(count), [usize::from(n); 4], "{n} participants");
+        let all = sent(sim.as_ref()).count();
         assert_eq!(all, 4 * usize::from(n) + 2, "{n} participants");
     }
 }
@@ -47,20 +38,14 @@ fn an_abort_takes_a_message_less_than_three_a_participant() {
     for n in 2..=8_u8 {
         let refusal = format!("network latency=10ms\nat 0.05s input p{} refuse", n - 1);
         let lines = format!("{}\n{refusal}\nuntil 1s", transaction(n));
-        let all =
-            records(&lines).iter().filter(|it| matches!(it.what, EventKind::Sent { .. })).count();
+        let all = sent(run(&lines).as_ref()).count();
         assert_eq!(all, 3 * usize::from(n) - 1 + 2, "{n} participants");
     }
 }
 
 /// The longest time that a row was locked, in milliseconds.
 fn longest_hold(lines: &str) -> u32 {
-    let records = records(lines);
-    let held = records.iter().filter_map(|it| match it.what {
-        EventKind::Measured { metric, value } if metric == u8::from(Metric::Held) => Some(value),
-        _ => None,
-    });
-    held.max().expect("rows were locked")
+    measured(run(lines).as_ref(), Metric::Held).into_iter().max().expect("rows were locked")
 }
 
 /// With messages of 10 ms, rows are locked from the prepared record to the commit: for a vote and a

@@ -4,17 +4,10 @@
 //! has or wants one of them. So no two transactions wait for each other, and nobody waits forever behind
 //! others that came later.
 
-/// What can be locked: a row, or a set of rows.
+/// What can be locked: a set of rows.
 pub trait Rows: Copy {
     /// Whether both have a row in common.
     fn meets(self, others: Self) -> bool;
-}
-
-/// A row by its key.
-impl Rows for u16 {
-    fn meets(self, other: u16) -> bool {
-        self == other
-    }
 }
 
 /// The locks of a database. `T` names a transaction, and `R` its rows.
@@ -33,31 +26,14 @@ impl<T, R> Default for RowLocks<T, R> {
 impl<T: Copy + PartialEq, R: Rows> RowLocks<T, R> {
     /// A transaction asks for its rows. If it has asked before, it keeps its place.
     pub fn ask(&mut self, transaction: T, rows: R) {
-        if !self.has_asked(transaction) {
+        if self.asked.iter().all(|(asker, _)| *asker != transaction) {
             self.asked.push((transaction, rows));
         }
-    }
-
-    /// Whether a transaction has rows or waits for them.
-    pub fn has_asked(&self, transaction: T) -> bool {
-        self.asked.iter().any(|(asker, _)| *asker == transaction)
     }
 
     /// A transaction has ended, or gives up waiting.
     pub fn release(&mut self, transaction: T) {
         self.asked.retain(|(asker, _)| *asker != transaction);
-    }
-
-    /// Whether nobody has rows or waits for them.
-    pub fn is_empty(&self) -> bool {
-        self.asked.is_empty()
-    }
-
-    /// The transactions that one has to wait for.
-    pub fn blockers(&self, transaction: T) -> impl Iterator<Item = T> {
-        let index = self.asked.iter().position(|(asker, _)| *asker == transaction).unwrap_or(0);
-        let before = self.asked[..index].iter();
-        before.filter(move |(_, rows)| rows.meets(self.asked[index].1)).map(|(asker, _)| *asker)
     }
 
     /// The transactions that have their rows.

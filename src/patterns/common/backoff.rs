@@ -89,12 +89,7 @@ impl Backoff {
     pub fn longest(&self, retry: u16) -> Duration {
         match self.strategy {
             Strategy::Decorrelated => self.cap,
-            Strategy::None | Strategy::Immediate | Strategy::Fixed => {
-                self.range(retry, self.base).1
-            }
-            Strategy::Exponential | Strategy::Full | Strategy::Equal | Strategy::Additive => {
-                self.exponential(retry)
-            }
+            _ => self.range(retry, self.base).1,
         }
     }
 }

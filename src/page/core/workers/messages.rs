@@ -2,8 +2,8 @@
 //!
 //! Both ends are the same program, so the format needs no version.
 //!
-//! The order or outcome of a review's trial is the *body* of its message, and follows on a second line. The review writes
-//! and reads it, so that the code for its types stays in the review's chunks.
+//! The order and the outcome of a review's trial are texts here. The review writes and reads them, so that the code for
+//! their types stays in the review's chunks.
 
 use super::job::Job;
 use super::remote;
@@ -82,7 +82,6 @@ pub enum Request {
         /// The job that the trial belongs to, which determines the type of the order.
         job: Job,
         /// What to do.
-        #[serde(skip)]
         order: String,
         /// The scenario.
         text: String,
@@ -155,7 +154,7 @@ pub enum Response {
     /// It has tried all of them.
     WhatIf(Box<Table>),
     /// It has carried out a trial of a review, with this outcome.
-    Reviewed(#[serde(skip)] String),
+    Reviewed(String),
     /// The request is invalid, with the reason.
     Refused(String),
 }
@@ -201,48 +200,15 @@ impl Request {
     }
 }
 
-/// What the page and its workers send each other.
-pub trait Message: Clone + Serialize + DeserializeOwned {
-    /// Its body, if this kind of message has one.
-    fn body(&mut self) -> Option<&mut String>;
-}
-
-impl Message for Request {
-    fn body(&mut self) -> Option<&mut String> {
-        if let Request::Review { order, .. } = self { Some(order) } else { None }
-    }
-}
-
-impl Message for Response {
-    fn body(&mut self) -> Option<&mut String> {
-        if let Response::Reviewed(outcome) = self { Some(outcome) } else { None }
-    }
-}
-
-impl Message for Reply {
-    fn body(&mut self) -> Option<&mut String> {
-        if let Reply::Response(response) = self { response.body() } else { None }
-    }
-}
-
 /// Encodes a message.
-pub fn encode(message: &impl Message) -> String {
+pub fn encode(message: &impl Serialize) -> String {
     // This cannot fail: there are no maps.
-    let head = serde_json::to_string(message).unwrap_or_default();
-    match message.clone().body() {
-        Some(body) => format!("{head}\n{body}"),
-        None => head,
-    }
+    serde_json::to_string(message).unwrap_or_default()
 }
 
 /// Decodes a message; `None` if it is of another type, or from another program.
-pub fn decode<T: Message>(text: &str) -> Option<T> {
-    let (head, rest) = text.split_once('\n').unwrap_or((text, ""));
-    let mut message: T = serde_json::from_str(head).ok()?;
-    if let Some(body) = message.body() {
-        *body = rest.into();
-    }
-    Some(message)
+pub fn decode<T: DeserializeOwned>(text: &str) -> Option<T> {
+    serde_json::from_str(text).ok()
 }
 
 #[cfg(test)]

@@ -22,21 +22,9 @@ pub struct RecoveriesDef {
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Summary")]
 pub struct SummaryDef {
-    // A getter makes serde construct the type through `From`, as a non-exhaustive one requires.
-    #[serde(getter = "runs")]
     runs: u32,
     occurred: u32,
     values: Option<[u64; 3]>,
-}
-
-fn runs(summary: &Summary) -> u32 {
-    summary.runs
-}
-
-impl From<SummaryDef> for Summary {
-    fn from(SummaryDef { runs, occurred, values }: SummaryDef) -> Summary {
-        Summary::new(runs, occurred, values)
-    }
 }
 
 /// Pairs of a seed and its values, since a remote definition does not apply inside a list.

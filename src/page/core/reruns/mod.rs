@@ -78,7 +78,7 @@ pub struct RerunCell {
 #[derive(Clone, Debug, PartialEq)]
 enum CellState {
     Waiting,
-    Asked(u32, Recoveries),
+    Asked(u32),
     Known(Recoveries),
     Failed(String),
 }
@@ -152,7 +152,7 @@ impl Reruns {
 
     /// How many cells are not known yet.
     pub fn left(&self) -> usize {
-        let open = |it: &&RerunCell| matches!(it.state, CellState::Waiting | CellState::Asked(..));
+        let open = |it: &&RerunCell| matches!(it.state, CellState::Waiting | CellState::Asked(_));
         self.cells.iter().filter(open).count()
     }
 
@@ -174,7 +174,7 @@ impl Reruns {
     pub fn failure(&self) -> Option<&str> {
         self.cells.iter().find_map(|cell| match &cell.state {
             CellState::Failed(sentence) => Some(sentence.as_str()),
-            CellState::Waiting | CellState::Asked(..) | CellState::Known(_) => None,
+            CellState::Waiting | CellState::Asked(_) | CellState::Known(_) => None,
         })
     }
 }
@@ -184,7 +184,7 @@ impl RerunCell {
     pub fn runs(&self) -> Option<Recoveries> {
         match self.state {
             CellState::Known(runs) => Some(runs),
-            CellState::Waiting | CellState::Asked(..) | CellState::Failed(_) => None,
+            CellState::Waiting | CellState::Asked(_) | CellState::Failed(_) => None,
         }
     }
 }
@@ -207,22 +207,21 @@ fn stretched(scenario: &Scenario, percent: u32) -> Scenario {
 impl JobState for Reruns {
     fn ask(&mut self, worker: u32) -> Option<Request> {
         let cell = self.cells.iter_mut().find(|it| it.state == CellState::Waiting)?;
-        cell.state = CellState::Asked(worker, Recoveries::default());
+        cell.state = CellState::Asked(worker);
         Some(cell.request.clone())
     }
 
     fn receive(&mut self, worker: u32, response: Response) -> bool {
-        let is_own =
-            |it: &&mut RerunCell| matches!(it.state, CellState::Asked(own, _) if own == worker);
-        let Some(cell) = self.cells.iter_mut().find(is_own) else { return true };
+        let own = self.cells.iter_mut().find(|cell| cell.state == CellState::Asked(worker));
+        let Some(cell) = own else { return true };
         cell.state = match response {
-            Response::Reran { runs, done: true } => CellState::Known(runs),
-            Response::Reran { runs, done: false } => CellState::Asked(worker, runs),
+            Response::Working => return false,
+            Response::Reran(runs) => CellState::Known(runs),
             Response::Refused(sentence) => CellState::Failed(sentence),
             // These answer other requests.
             _ => return true,
         };
-        !matches!(cell.state, CellState::Asked(..))
+        true
     }
 
     fn lose(&mut self, worker: u32, how: &str) {

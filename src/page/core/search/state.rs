@@ -123,15 +123,6 @@ impl JobState for SearchState {
 
     fn receive(&mut self, worker: u32, response: Response) -> bool {
         match response {
-            // All but the first are answers to other requests.
-            Response::Ready
-            | Response::Reviewed(_)
-            | Response::Measuring
-            | Response::Measured { .. }
-            | Response::Changed { .. }
-            | Response::WhatIf(_)
-            | Response::Reran { .. }
-            | Response::Charted { .. } => true,
             Response::Tried { count, simulated, coverage, found } => {
                 self.coverage.merge(*coverage);
                 let idle = self.seed_queue.take(worker, count, simulated, found);
@@ -159,6 +150,8 @@ impl JobState for SearchState {
                 self.fail(sentence);
                 true
             }
+            // The worker is ready, or answers another request.
+            _ => true,
         }
     }
 

@@ -124,7 +124,7 @@ impl JobState for MeasuredTable {
 
     fn receive(&mut self, worker: u32, response: Response) -> bool {
         let cell = match response {
-            Response::Measuring => return false,
+            Response::Working => return false,
             Response::Measured { summary, text } => Cell::Known(summary, text),
             Response::Refused(sentence) => Cell::Failed(sentence),
             // These answer other requests.

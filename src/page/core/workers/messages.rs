@@ -125,8 +125,8 @@ pub enum Response {
         /// The smallest counter-example so far.
         smallest: CounterExample,
     },
-    /// It has measured some runs for a cell of a table.
-    Measuring,
+    /// It is still measuring a cell or repeating a run.
+    Working,
     /// It has measured a cell of a table.
     Measured {
         /// The values of its runs.
@@ -135,14 +135,8 @@ pub enum Response {
         /// The scenario of the run that stands for them.
         text: String,
     },
-    /// It has repeated a run with other seeds.
-    Reran {
-        /// What has become of the runs so far.
-        #[serde(with = "remote::RecoveriesDef")]
-        runs: Recoveries,
-        /// Whether it has finished.
-        done: bool,
-    },
+    /// It has repeated a run with all the seeds, with these outcomes.
+    Reran(#[serde(with = "remote::RecoveriesDef")] Recoveries),
     /// It has charted some more runs, or is in the middle of one.
     Charted {
         /// The finished runs.
@@ -263,17 +257,14 @@ mod tests {
             Response::Tried { count: 1, simulated, coverage: Box::default(), found: Some(found()) },
             Response::Smaller { attempts: 12, limit: 99, done: false, smallest: found() },
             Response::Smaller { attempts: 99, limit: 99, done: true, smallest: found() },
-            Response::Measuring,
+            Response::Working,
             Response::Reviewed(r#"{"Cause":"db is down"}"#.into()),
             Response::Measured {
                 summary: Summary::new(9, 3, Some([1, 4, 5])),
                 text: "faultline 1\n".into(),
             },
             Response::Measured { summary: Summary::new(9, 0, None), text: "faultline 1\n".into() },
-            Response::Reran {
-                runs: Recoveries { seeds: 5, unharmed: 1, recovered: 3 },
-                done: true,
-            },
+            Response::Reran(Recoveries { seeds: 5, unharmed: 1, recovered: 3 }),
             Response::Charted { runs: Vec::new() },
             Response::Charted {
                 runs: vec![

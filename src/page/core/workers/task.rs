@@ -181,7 +181,7 @@ fn measure_on(cell: &mut CellMeasurement, time_is_up: &dyn Fn() -> bool) -> (Res
                     true,
                 );
             }
-            Ok(None) if time_is_up() => return (Response::Measuring, false),
+            Ok(None) if time_is_up() => return (Response::Working, false),
             Ok(None) => {}
             Err(sentence) => return (Response::Refused(sentence), true),
         }
@@ -217,7 +217,7 @@ impl Rerunning {
             }
         }
         let done = self.seeds.is_empty();
-        (Response::Reran { runs: self.runs, done }, done)
+        (if done { Response::Reran(self.runs) } else { Response::Working }, done)
     }
 }
 

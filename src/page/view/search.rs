@@ -174,11 +174,11 @@ fn headline(under: &Searching) -> String {
         _ if under.stopped => "Stopped".into(),
         SearchPhase::Trying => format!("Trying {of} schedules"),
         SearchPhase::Shrinking { .. } => "Violation found: looking for a smaller scenario".into(),
-        SearchPhase::Over { smallest: None } => {
+        SearchPhase::Clear => {
             format!("{} in {of} schedules", text::capital(under.state.coverage.verdict()))
         }
-        SearchPhase::Over { smallest: Some(_) } => "Violation found".into(),
-        SearchPhase::Failed { sentence, .. } => sentence.clone(),
+        SearchPhase::Broken => "Violation found".into(),
+        SearchPhase::Failed(sentence) => sentence.clone(),
     }
 }
 
@@ -188,9 +188,9 @@ fn state(under: &Searching) -> &'static str {
         _ if under.stopped => "stopped",
         SearchPhase::Trying => "trying",
         SearchPhase::Shrinking { .. } => "shrinking",
-        SearchPhase::Over { smallest: None } => "clear",
-        SearchPhase::Over { smallest: Some(_) } => "broken",
-        SearchPhase::Failed { .. } => "failed",
+        SearchPhase::Clear => "clear",
+        SearchPhase::Broken => "broken",
+        SearchPhase::Failed(_) => "failed",
     }
 }
 
@@ -243,7 +243,7 @@ fn button(under: &Searching, act: &Callback<SearchCommand>) -> Html {
             html! { <button type="button" class="button" onclick={stop}>{ "Stop" }</button> },
         );
     }
-    if *under.state.phase() == (SearchPhase::Over { smallest: None }) {
+    if *under.state.phase() == SearchPhase::Clear {
         let more = act.reform(|_: MouseEvent| SearchCommand::More);
         let label = format!("Try {} more", text::count(count(&under.state)));
         return row(

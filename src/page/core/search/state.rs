@@ -23,6 +23,8 @@ pub struct SearchState {
     /// What the schedules have covered so far.
     pub coverage: Coverage,
     phase: SearchPhase,
+    /// What shrinking has made of the counter-example so far.
+    shrunk: Option<CounterExample>,
 }
 
 /// The stage of a search.
@@ -38,21 +40,13 @@ pub enum SearchPhase {
         attempts: u64,
         /// The maximum number of them; 0 while it is unknown.
         limit: u64,
-        /// The smallest counter-example so far.
-        smallest: CounterExample,
     },
-    /// The search is finished.
-    Over {
-        /// The smallest counter-example, if there was a violation.
-        smallest: Option<CounterExample>,
-    },
-    /// The search was stopped or has failed.
-    Failed {
-        /// The reason.
-        sentence: String,
-        /// The smallest counter-example until then.
-        smallest: Option<CounterExample>,
-    },
+    /// No seed has caused a violation.
+    Clear,
+    /// The counter-example is as small as it gets.
+    Broken,
+    /// The search has failed, for this reason.
+    Failed(String),
 }
 
 impl SearchState {
@@ -67,6 +61,7 @@ impl SearchState {
             is_length_fixed: false,
             coverage: Coverage::default(),
             phase: SearchPhase::Trying,
+            shrunk: None,
         }
     }
 
@@ -87,18 +82,7 @@ impl SearchState {
 
     /// The smallest counter-example so far.
     pub fn smallest(&self) -> Option<&CounterExample> {
-        match &self.phase {
-            SearchPhase::Trying => self.seed_queue.found(),
-            SearchPhase::Shrinking { smallest, .. } => Some(smallest),
-            SearchPhase::Over { smallest } | SearchPhase::Failed { smallest, .. } => {
-                smallest.as_ref()
-            }
-        }
-    }
-
-    /// Stops the search.
-    pub fn fail(&mut self, sentence: String) {
-        self.phase = SearchPhase::Failed { sentence, smallest: self.smallest().cloned() };
+        self.shrunk.as_ref().or(self.seed_queue.found())
     }
 }
 
@@ -110,14 +94,15 @@ impl JobState for SearchState {
                 let (property, text) = (self.property.clone(), self.text.clone());
                 Some(Request::Try { seeds, property, is_length_fixed: self.is_length_fixed, text })
             }
-            SearchPhase::Shrinking { worker: worker @ None, smallest, .. } => {
+            SearchPhase::Shrinking { worker: worker @ None, .. } => {
                 *worker = Some(of);
-                Some(Request::Shrink(smallest.clone()))
+                self.smallest().cloned().map(Request::Shrink)
             }
             // Shrinking takes only one worker.
             SearchPhase::Shrinking { .. }
-            | SearchPhase::Over { .. }
-            | SearchPhase::Failed { .. } => None,
+            | SearchPhase::Clear
+            | SearchPhase::Broken
+            | SearchPhase::Failed(_) => None,
         }
     }
 
@@ -128,26 +113,22 @@ impl JobState for SearchState {
                 let idle = self.seed_queue.take(worker, count, simulated, found);
                 if self.phase == SearchPhase::Trying && self.seed_queue.is_over() {
                     self.phase = match self.seed_queue.found() {
-                        None => SearchPhase::Over { smallest: None },
-                        Some(found) => {
-                            let smallest = found.clone();
-                            SearchPhase::Shrinking { worker: None, attempts: 0, limit: 0, smallest }
-                        }
+                        None => SearchPhase::Clear,
+                        Some(_) => SearchPhase::Shrinking { worker: None, attempts: 0, limit: 0 },
                     };
                 }
                 idle
             }
-            Response::Smaller { attempts, limit, done: false, smallest } => {
-                self.phase =
-                    SearchPhase::Shrinking { worker: Some(worker), attempts, limit, smallest };
-                false
-            }
-            Response::Smaller { done: true, smallest, .. } => {
-                self.phase = SearchPhase::Over { smallest: Some(smallest) };
-                true
+            Response::Smaller { attempts, limit, done, smallest } => {
+                self.shrunk = Some(smallest);
+                self.phase = match done {
+                    true => SearchPhase::Broken,
+                    false => SearchPhase::Shrinking { worker: Some(worker), attempts, limit },
+                };
+                done
             }
             Response::Refused(sentence) => {
-                self.fail(sentence);
+                self.phase = SearchPhase::Failed(sentence);
                 true
             }
             // The worker is ready, or answers another request.
@@ -165,7 +146,7 @@ impl JobState for SearchState {
             // It was idle, so nothing is lost.
             (_, None) => return,
         };
-        self.fail(format!("The search stopped: a worker {how} {during}."));
+        self.phase = SearchPhase::Failed(format!("The search stopped: a worker {how} {during}."));
     }
 }
 
@@ -212,7 +193,7 @@ mod tests {
     fn without_a_violation_all_seeds_are_tried() {
         let text = "faultline 1\npattern raft\nseed 0\nuntil 2s\n";
         let state = search(text, 100..120, 2);
-        assert_eq!(state.phase(), &SearchPhase::Over { smallest: None });
+        assert_eq!(state.phase(), &SearchPhase::Clear);
         assert_eq!(state.seed_queue().tried(), 20);
     }
 
@@ -220,7 +201,7 @@ mod tests {
     fn excused_violations_are_counted_by_any_number_of_workers() {
         let text = "faultline 1\npattern replication mode=async\n";
         let state = search(text, 0..70, 3);
-        assert_eq!(state.phase(), &SearchPhase::Over { smallest: None });
+        assert_eq!(state.phase(), &SearchPhase::Clear);
         assert!(state.coverage.has_excused() && state.coverage.clients.has_harm());
         assert_eq!(state.coverage, search(text, 0..70, 1).coverage);
         let coverage = Box::new(state.coverage);
@@ -239,7 +220,7 @@ mod tests {
         let request = state.ask(0).expect("there are seeds");
         let sentence = Task::begin(request).err().expect("there is no pattern");
         assert!(state.receive(0, Response::Refused(sentence)));
-        assert!(matches!(state.phase(), SearchPhase::Failed { .. }));
+        assert!(matches!(state.phase(), SearchPhase::Failed(_)));
         assert_eq!(state.ask(0), None);
     }
 
@@ -252,7 +233,9 @@ mod tests {
         state.lose(3, "did not respond for 5 seconds");
         let sentence = "The search stopped: a worker did not respond for 5 seconds between seeds 0 \
                         and 31.";
-        let failed = SearchPhase::Failed { sentence: sentence.into(), smallest: None };
-        assert_eq!(state.phase(), &failed);
+        assert_eq!(
+            (state.phase(), state.smallest()),
+            (&SearchPhase::Failed(sentence.into()), None)
+        );
     }
 }

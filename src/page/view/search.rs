@@ -237,24 +237,15 @@ fn statistics(under: &Searching) -> String {
 }
 
 fn button(under: &Searching, act: &Callback<SearchCommand>) -> Html {
-    if under.pool.is_some() {
-        let stop = act.reform(|_: MouseEvent| SearchCommand::Stop);
-        return row(
-            html! { <button type="button" class="button" onclick={stop}>{ "Stop" }</button> },
-        );
-    }
-    if *under.state.phase() == SearchPhase::Clear {
-        let more = act.reform(|_: MouseEvent| SearchCommand::More);
-        let label = format!("Try {} more", text::count(count(&under.state)));
-        return row(
-            html! { <button type="button" class="button" onclick={more}>{ label }</button> },
-        );
-    }
-    html! {}
-}
-
-fn row(button: Html) -> Html {
-    html! { <p class="row">{ button }</p> }
+    let (label, command) = match under.state.phase() {
+        _ if under.pool.is_some() => ("Stop".into(), SearchCommand::Stop),
+        SearchPhase::Clear => {
+            (format!("Try {} more", text::count(count(&under.state))), SearchCommand::More)
+        }
+        _ => return html! {},
+    };
+    let onclick = act.reform(move |_: MouseEvent| command.clone());
+    html! { <p class="row"><button type="button" class="button" {onclick}>{ label }</button></p> }
 }
 
 fn counter_example(under: &Searching, example: &Example, act: &Callback<SearchCommand>) -> Html {

@@ -52,8 +52,6 @@ pub struct Searching {
     pub base: Scenario,
     /// How it adapts to long timeouts.
     pub stretch: Option<Stretch>,
-    /// The id of the property to violate.
-    pub property: Option<String>,
     /// Whether the user has stopped it.
     pub stopped: bool,
     /// The wall time at which the first worker began.

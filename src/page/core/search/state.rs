@@ -16,7 +16,7 @@ pub struct SearchState {
     /// The text of the searched scenario.
     text: String,
     /// The id of the property to violate; `None` for any.
-    property: Option<String>,
+    pub(super) property: Option<String>,
     seed_queue: SeedQueue,
     /// Whether the user has chosen the length of runs, so that long timeouts do not extend it.
     pub is_length_fixed: bool,

@@ -1,6 +1,7 @@
 //! Searches for violations: sends requests to workers, takes in their answers, and shows the
 //! result.
 
+use std::ops::Range;
 use std::rc::Rc;
 
 use crate::effect::Effect;
@@ -35,21 +36,14 @@ impl Model {
                     self.execute_tour(TourCommand::Done(OnboardingStep::Searched));
                     let property = self.search.property(&scenario).map(str::to_string);
                     let is_length_fixed = self.search.lasts.is_some();
-                    self.begin_search(base, property, is_length_fixed, 0, count);
+                    self.begin_search(base, property, is_length_fixed, 0..count);
                 }
             }
             SearchCommand::More => {
-                if let Some(Searching { state, base, property, .. }) =
-                    self.search_panel().search.take()
-                {
-                    let seeds = state.seed_queue().seeds();
-                    self.begin_search(
-                        base,
-                        property,
-                        state.is_length_fixed,
-                        seeds.end,
-                        seeds.end - seeds.start,
-                    );
+                if let Some(Searching { state, base, .. }) = self.search_panel().search.take() {
+                    let Range { start, end } = state.seed_queue().seeds();
+                    let seeds = end..end.saturating_add(end - start);
+                    self.begin_search(base, state.property, state.is_length_fixed, seeds);
                 }
             }
             SearchCommand::Stop => {
@@ -109,17 +103,17 @@ impl Model {
         }
     }
 
-    /// Starts a search with a number of seeds.
+    /// Starts a search with these seeds.
     fn begin_search(
         &mut self,
         base: Scenario,
         property: Option<String>,
         is_length_fixed: bool,
-        first: u64,
-        count: u64,
+        seeds: Range<u64>,
     ) {
-        let seeds = first..first.saturating_add(count);
-        let mut state = SearchState::new(base.to_text(), property.clone(), seeds);
+        let slices =
+            usize::try_from((seeds.end - seeds.start).div_ceil(SLICE)).unwrap_or(usize::MAX);
+        let mut state = SearchState::new(base.to_text(), property, seeds);
         state.is_length_fixed = is_length_fixed;
         let stretch = Stretch::of(&base, is_length_fixed.then_some(base.until));
         self.search_panel().search = Some(Searching {
@@ -128,7 +122,6 @@ impl Model {
             workers: 0,
             base,
             stretch,
-            property,
             stopped: false,
             began_ms: None,
             lasted_ms: 0.0,
@@ -136,10 +129,7 @@ impl Model {
             example: None,
             copied: None,
         });
-        self.emit(Effect::StartWorkers(
-            Job::Search,
-            usize::try_from(count.div_ceil(SLICE)).unwrap_or(usize::MAX),
-        ));
+        self.emit(Effect::StartWorkers(Job::Search, slices));
     }
 
     /// Handles a message about the workers, and sends new requests to idle ones; true if the page

@@ -11,6 +11,7 @@ use page_core::command::Command;
 use page_core::importing::command::{ImportCommand, Origin};
 use page_core::importing::draft::Source;
 use page_core::loading::{self, Chunk};
+use page_core::notices::Topic;
 use page_core::shared::Declared;
 use page_core::update::settle;
 
@@ -137,7 +138,7 @@ impl App {
         self.model.sharing.install(self.chunks.share.map(|share| share.exporter));
         let chunk =
             tools.map(|_| Chunk::Tools).or(share.map(|_| Chunk::Share)).unwrap_or(Chunk::Editor);
-        self.model.notices.withdraw(|notice| notice.text.starts_with(&chunk.not_loaded()));
+        self.model.notices.withdraw(|notice| notice.topic == Some(Topic::NotLoaded(chunk)));
         chunk
     }
 
@@ -168,5 +169,5 @@ async fn with_importer(sources: Vec<Source>, origin: Origin) -> Result<Command, 
 }
 
 fn failure(chunk: Chunk) -> Msg {
-    Msg::Do(Command::ReportError(chunk.not_loaded()))
+    Msg::Do(Command::NotLoaded(chunk))
 }

@@ -9,6 +9,7 @@ use crate::design::command::CanvasCommand;
 use crate::docs::Docs;
 use crate::editor::command::EditorCommand;
 use crate::importing::command::ImportCommand;
+use crate::loading::Chunk;
 use crate::notes::command::{NoteCommand, NoteEdit};
 use crate::onboarding::command::TourCommand;
 use crate::panels::command::PanelCommand;
@@ -104,6 +105,8 @@ pub enum Command {
     ChangeFault(usize, crate::account::FaultChange),
     /// Reports why an input is invalid.
     ReportError(String),
+    /// Reports that a chunk could not be fetched.
+    NotLoaded(Chunk),
     /// Shows another branch of the scenario.
     ShowBranch(BranchId),
     /// Compares the shown branch with another.

@@ -73,6 +73,7 @@ pub fn replaces(command: &Command, waiting: &Command) -> bool {
         command,
         Command::Escape
             | Command::ReportError(_)
+            | Command::NotLoaded(_)
             | Command::Gallery(false)
             | Command::FindPattern(_)
             | Command::Tables(TablesCommand::Close)

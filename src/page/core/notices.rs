@@ -1,6 +1,7 @@
 //! Notices over the stage: one sentence each, perhaps with a button.
 
 use crate::command::Command;
+use crate::loading::Chunk;
 use crate::share::releases::ReleaseOffer;
 use crate::shared::readable;
 use run::syntax::shown;
@@ -30,6 +31,8 @@ pub enum Topic {
     RefusedWork,
     /// A whole scenario was pasted onto the canvas.
     PastedScenario,
+    /// A chunk could not be fetched.
+    NotLoaded(Chunk),
 }
 
 impl Notice {

@@ -11,7 +11,7 @@ use crate::embed;
 use crate::importing::ImportDialog;
 use crate::importing::command::ImportCommand;
 use crate::model::Model;
-use crate::notices::{Notice, Notices};
+use crate::notices::{Notice, Notices, Topic};
 use crate::panels::tab::Tab;
 use crate::session::{LONGEST, Session};
 pub use crate::settle::settle;
@@ -130,13 +130,9 @@ impl Model {
             }
             Command::Heal => self.heal(),
             Command::ChangeFault(index, change) => self.change_fault(index, change),
-            Command::ReportError(sentence) => {
-                // The dialog would hide the notice.
-                self.execute_import(ImportCommand::Show(false));
-                self.show_gallery(false);
-                self.saved.close_recent();
-                self.comparison.close_chooser();
-                self.notify(Notice::alert(sentence));
+            Command::ReportError(sentence) => self.report_error(sentence, None),
+            Command::NotLoaded(chunk) => {
+                self.report_error(chunk.not_loaded(), Some(Topic::NotLoaded(chunk)));
             }
             Command::ShowBranch(branch) => self.switch_version(|session| session.show(branch)),
             Command::Compare(branch) => self.compare_branch(branch),
@@ -283,6 +279,15 @@ impl Model {
 
     pub fn notify(&mut self, notice: Notice) {
         self.notices.show(notice);
+    }
+
+    fn report_error(&mut self, sentence: String, topic: Option<Topic>) {
+        // The dialog would hide the notice.
+        self.execute_import(ImportCommand::Show(false));
+        self.show_gallery(false);
+        self.saved.close_recent();
+        self.comparison.close_chooser();
+        self.notify(Notice { topic, ..Notice::alert(sentence) });
     }
 
     /// Changes the scenario. On failure shows the error and returns false.

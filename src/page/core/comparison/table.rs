@@ -3,9 +3,7 @@
 use crate::cached::Cached;
 use crate::comparison::divergence::Divergence;
 use crate::pane::Pane;
-use compare::Side;
 use compare::statistics::{RunStatistics, Statistic};
-use kernel::time::Time;
 use scenario::Difference;
 use std::rc::Rc;
 
@@ -20,10 +18,6 @@ pub struct ComparisonTable {
     pub metrics: Vec<Statistic>,
     /// The first difference.
     pub divergence: Option<Divergence>,
-    /// The cursor's time.
-    pub now: Time,
-    /// The side of the active pane.
-    pub here: Side,
 }
 
 /// Updates the statistics of a run up to the cursor. They start again if the run has changed or

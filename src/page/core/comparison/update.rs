@@ -268,8 +268,6 @@ impl Model {
 
     /// The content of the tab Compare, the left pane first.
     pub fn comparison_shown(&mut self) -> Option<Rc<table::ComparisonTable>> {
-        let here = self.panes.side();
-        let now = self.panes.active().session.now();
         let settings = names::settings(self.panes.both()?);
         let pair = self.comparison.pair.as_mut()?;
         let [left, right] = self.panes.both_mut()?;
@@ -280,7 +278,7 @@ impl Model {
             [&left, &right].map(|pane| names::name(&pane.session, pane.overtaken.is_edited));
         let metrics = table::counted([(left, one), (right, two)]);
         let divergence = pair.divergence.clone();
-        Some(Rc::new(table::ComparisonTable { names, settings, metrics, divergence, now, here }))
+        Some(Rc::new(table::ComparisonTable { names, settings, metrics, divergence }))
     }
 }
 

@@ -1,14 +1,13 @@
 //! The dialog that chooses the scenario for the second pane.
 
 use crate::dom::standalone;
-use crate::view::controls::{field_of, icon};
+use crate::view::controls::{field_of, icon, on_submit};
 use catalogue::CARDS;
 use page_core::command::Command;
 use page_core::comparison::CHOOSER;
 use page_core::comparison::command::{CompareWith, ComparisonCommand};
 use page_core::session::Session;
 use page_core::whatif::command::WhatIfCommand;
-use std::rc::Rc;
 use view::icons;
 use yew::prelude::*;
 
@@ -48,6 +47,15 @@ fn open(with: CompareWith, run: &Callback<Command>) -> Callback<MouseEvent> {
     run.reform(move |_| Command::Comparison(ComparisonCommand::Open(with.clone())))
 }
 
+/// A listener that opens what `read` makes of a form.
+fn submit(run: &Callback<Command>, read: fn(&SubmitEvent) -> CompareWith) -> Callback<SubmitEvent> {
+    on_submit(run, move |event| Some(Command::Comparison(ComparisonCommand::Open(read(event)))))
+}
+
+fn field(event: &SubmitEvent, selector: &str) -> String {
+    field_of(event, selector).unwrap_or_default()
+}
+
 /// A copy with one change.
 fn same(shown: &ChooserProps) -> Html {
     let table = shown.run.reform(|_| Command::WhatIf(WhatIfCommand::Show(true)));
@@ -80,12 +88,8 @@ fn params(shown: &ChooserProps) -> Html {
         let value = known.map_or(param.default, |(_, value)| *value);
         html! { <option key={param.key} value={param.key}>{ format!("{} (now {value})", param.label) }</option> }
     });
-    let run = shown.run.clone();
-    let onsubmit = Callback::from(move |event: SubmitEvent| {
-        event.prevent_default();
-        let field = |name: &str| field_of(&event, name).unwrap_or_default();
-        let with = CompareWith::Param(field("select"), field("input"));
-        run.emit(Command::Comparison(ComparisonCommand::Open(with)));
+    let onsubmit = submit(shown.run, |event| {
+        CompareWith::Param(field(event, "select"), field(event, "input"))
     });
     html! {
         <form class="stacked" {onsubmit}>
@@ -98,7 +102,7 @@ fn params(shown: &ChooserProps) -> Html {
 
 /// Other branches of the scenario.
 fn branch_ids(shown: &ChooserProps) -> Html {
-    let document = Rc::clone(shown.session.document());
+    let document = shown.session.document();
     let others = document.branch_ids().filter(|it| *it != shown.session.branch());
     let buttons = others.map(|branch| {
         let name = document.branch_name(branch).to_string();
@@ -127,12 +131,7 @@ fn patterns(shown: &ChooserProps) -> Html {
     let options = CARDS.iter().map(|card| {
         html! { <option key={card.id} value={card.id}>{ card.name }</option> }
     });
-    let run = shown.run.clone();
-    let onsubmit = Callback::from(move |event: SubmitEvent| {
-        event.prevent_default();
-        let id = field_of(&event, "select").unwrap_or_default();
-        run.emit(Command::Comparison(ComparisonCommand::Open(CompareWith::Pattern(id))));
-    });
+    let onsubmit = submit(shown.run, |event| CompareWith::Pattern(field(event, "select")));
     html! {
         <section aria-labelledby="beside-pattern">
             <h3 id="beside-pattern">{ "Another pattern under the same faults" }</h3>
@@ -149,12 +148,7 @@ fn patterns(shown: &ChooserProps) -> Html {
 
 /// A pasted link or scenario.
 fn paste(shown: &ChooserProps) -> Html {
-    let run = shown.run.clone();
-    let onsubmit = Callback::from(move |event: SubmitEvent| {
-        event.prevent_default();
-        let text = field_of(&event, "textarea").unwrap_or_default();
-        run.emit(Command::Comparison(ComparisonCommand::Open(CompareWith::Text(text))));
-    });
+    let onsubmit = submit(shown.run, |event| CompareWith::Text(field(event, "textarea")));
     html! {
         <section aria-labelledby="beside-text">
             <h3 id="beside-text">{ "A link or a scenario" }</h3>

@@ -1,6 +1,6 @@
 //! A console for each client, and beside them the transcript: a lane for each, with time from left to right.
 
-use crate::view::controls::{field_of, set_text, side_id};
+use crate::view::controls::{field_of, on_submit, set_text, side_id};
 use crate::view::memo::{MemoView, memo};
 use crate::view::props::Page;
 use crate::view::sandbox::controls::enter;
@@ -96,11 +96,10 @@ impl MemoView for Consoles {
 
 impl Consoles {
     fn prompt(&self, client: &Client) -> Html {
-        let (scenario, run) = (self.scenario.clone(), self.run.clone());
+        let scenario = self.scenario.clone();
         let (id, name) = (client.id, client.name.clone());
-        let onsubmit = Callback::from(move |event: SubmitEvent| {
-            event.prevent_default();
-            let typed = field_of(&event, "input").unwrap_or_default();
+        let onsubmit = on_submit(&self.run, move |event| {
+            let typed = field_of(event, "input").unwrap_or_default();
             // People who know SQL end a statement with a semicolon.
             let input = typed.trim_end_matches(';');
 
@@ -111,7 +110,7 @@ impl Consoles {
             if let Some(field) = field.filter(|_| accepts(&scenario, id, input)) {
                 set_text(&field, "");
             }
-            run.emit(enter(&name, input));
+            Some(enter(&name, input))
         });
 
         let shortcuts = self.shortcuts.iter().map(|statement| {

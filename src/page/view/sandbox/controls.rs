@@ -3,7 +3,7 @@
 
 use super::sheet::{close, opener, sheet};
 use super::traffic::traffic;
-use crate::view::controls::{field_of, help_text, icon, option, side_id, value_of};
+use crate::view::controls::{field_of, help_text, icon, on_submit, option, side_id, value_of};
 use crate::view::memo::{MemoView, memo};
 use crate::view::panels::setup;
 use crate::view::props::Page;
@@ -147,13 +147,11 @@ impl Row {
                     </option>
                 }
             });
-            let (run, id) = (self.run.clone(), id.clone());
-            let onsubmit = Callback::from(move |event: SubmitEvent| {
-                event.prevent_default();
-                let field = |selector| field_of(&event, selector).unwrap_or_default();
-                let command = enter(&field("select"), &field("input"));
+            let id = id.clone();
+            let onsubmit = on_submit(&self.run, move |event| {
+                let field = |selector| field_of(event, selector).unwrap_or_default();
                 close(&id);
-                run.emit(command);
+                Some(enter(&field("select"), &field("input")))
             });
             // With another key, the fields forget what was typed.
             html! {

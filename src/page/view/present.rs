@@ -41,40 +41,38 @@ impl Page<'_> {
         let caption = &aside.map_or(told, |it| it.1).narration.caption();
         let is_story = caption.progress.is_some();
         let passing = before.filter(|_| !is_story && aside.is_none()).map(|it| &it.words);
-        let shown = DeckProps {
+        let deck = Deck {
+            present,
             branch: branch.unwrap_or_default(),
             about,
-            passing: passing.unwrap_or(&caption.text).clone(),
+            passing: passing.unwrap_or(&caption.text),
             has_left: is_story && self.pane().session.now() > present.slide().at,
+            embedded: self.model.browser.embedded,
         };
-        let embedded = self.model.browser.embedded;
-        Deck { present, embedded }.view(&shown, self.model.playback.is_playing(), &self.send.run)
+        deck.view(self.model.playback.is_playing(), &self.send.run)
     }
 }
 
 /// Notes of up to this many characters get the largest and the second largest font.
 const LARGE: [usize; 2] = [70, 150];
 
-/// What slides show of the page.
-pub struct DeckProps {
-    /// The name of the shown branch, if it is a what-if branch.
-    pub branch: String,
-    /// The text below the title.
-    pub about: String,
-    /// The text between two slides and in a what-if branch: the pane's caption, or else that of the slide before.
-    pub passing: String,
-    /// Whether a story has run on beyond the slide, whose text may no longer be true.
-    pub has_left: bool,
-}
-
+/// The presentation, and what its slides show of the page.
 struct Deck<'a> {
     present: &'a Present,
+    /// The name of the shown branch, if it is a what-if branch.
+    branch: String,
+    /// The text below the title.
+    about: String,
+    /// The text between two slides and in a what-if branch: the pane's caption, or else that of the slide before.
+    passing: &'a str,
+    /// Whether a story has run on beyond the slide, whose text may no longer be true.
+    has_left: bool,
     embedded: bool,
 }
 
 impl Deck<'_> {
     /// The slide, over and below the stage.
-    pub fn view(&self, shown: &DeckProps, playing: bool, run: &Callback<Command>) -> Html {
+    fn view(&self, playing: bool, run: &Callback<Command>) -> Html {
         let act =
             |act: PresentCommand| run.reform(move |_: MouseEvent| Command::Present(act.clone()));
         let last = self.present.slides.len() - 1;
@@ -87,7 +85,7 @@ impl Deck<'_> {
                 if !self.present.is_title() {
                     <h1 class="visually-hidden">{ &self.present.slides[0].words }</h1>
                 }
-                { self.words(shown, run) }
+                { self.words(run) }
                 if self.present.overview {
                     { self.list(run) }
                 }
@@ -120,7 +118,7 @@ impl Deck<'_> {
     }
 
     /// The text of the slide. A click goes to the next slide, a swipe in either direction.
-    fn words(&self, shown: &DeckProps, run: &Callback<Command>) -> Html {
+    fn words(&self, run: &Callback<Command>) -> Html {
         let point = |act: fn(f64) -> PresentCommand| {
             run.reform(move |event: PointerEvent| {
                 Command::Present(act(f64::from(event.client_x())))
@@ -130,17 +128,17 @@ impl Deck<'_> {
         let body = if self.present.is_aside() {
             html! {
                 <div class="aside">
-                    <p class="small">{ &shown.branch }</p>
-                    <p class="passing" aria-hidden="true">{ &shown.passing }</p>
+                    <p class="small">{ &self.branch }</p>
+                    <p class="passing" aria-hidden="true">{ self.passing }</p>
                     <button type="button" class="button primary"
                         onclick={run.reform(|_| Command::Present(PresentCommand::Return))}>{ "Back to the slide" }</button>
                 </div>
             }
         } else if self.present.is_title() {
-            html! { <><h1>{ &slide.words }</h1><p>{ &shown.about }</p></> }
-        } else if self.present.playing_to.is_some() || shown.has_left {
+            html! { <><h1>{ &slide.words }</h1><p>{ &self.about }</p></> }
+        } else if self.present.playing_to.is_some() || self.has_left {
             // The slide's text appears when the run has reached its time.
-            html! { <p class={classes!(size(&shown.passing), "passing")} aria-hidden="true">{ &shown.passing }</p> }
+            html! { <p class={classes!(size(self.passing), "passing")} aria-hidden="true">{ self.passing }</p> }
         } else {
             html! {
                 <p class={size(&slide.words)}>

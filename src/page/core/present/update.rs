@@ -72,18 +72,11 @@ impl Model {
                     self.effects.push(Effect::Focus(present::DECK_CURRENT.into()));
                     if present.pictures.as_ref().is_none_or(|it| it.is_dark() != self.browser.dark)
                     {
-                        let branch_ids = present.branch_ids;
-                        let documents = Side::BOTH.map(|side| {
-                            self.panes.on(side).map(|pane| Rc::clone(pane.session.document()))
-                        });
                         let shown = Side::BOTH.map(|side| {
-                            let document = documents[side.index()].as_ref()?;
-                            document.branch(branch_ids[side.index()])
+                            let document = self.panes.on(side)?.session.document();
+                            document.branch(present.branch_ids[side.index()])
                         });
-                        let pictures = SlidePictures::of(shown, self.browser.dark);
-                        if let Some(present) = &mut self.present.running {
-                            present.pictures = Some(pictures);
-                        }
+                        present.pictures = Some(SlidePictures::of(shown, self.browser.dark));
                     }
                 }
             }

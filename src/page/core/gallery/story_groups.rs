@@ -2,6 +2,7 @@
 //!
 //! `group=disk-faults` in the fence of a story puts it and the following ones under the heading “Disk faults”.
 
+use kernel::prose::capital;
 use scenario::Scenario;
 use std::rc::Rc;
 
@@ -23,10 +24,7 @@ pub fn of(stories: &[Rc<Scenario>]) -> Vec<StoryGroup> {
     let mut current = 0;
     for (story, fence) in documented.iter().zip(fences) {
         if let Some(id) = fence.info.split(' ').find_map(|word| word.strip_prefix("group=")) {
-            let mut heading = id.replace('-', " ");
-            if let Some(initial) = heading.get_mut(..1) {
-                initial.make_ascii_uppercase();
-            }
+            let heading = capital(&id.replace('-', " "));
             current =
                 groups.iter().position(|group| group.heading == heading).unwrap_or(groups.len());
             if current == groups.len() {

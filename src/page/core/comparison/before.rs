@@ -101,6 +101,7 @@ impl Before {
 mod tests {
     use super::*;
     use crate::command::Edit;
+    use crate::testing::{parse, session_at};
 
     const SHOP: &str = "faultline 3
 pattern design
@@ -114,35 +115,28 @@ at 3.5s restart web
 until 20s
 ";
 
-    /// The first difference after an edit at 5 s, and the number of portions until it was found or everything
-    /// known was compared.
-    fn difference(edit: Edit) -> (Option<Time>, u32) {
-        let scenario = Scenario::parse(SHOP, catalogue::loaded()).expect("a scenario");
-        let mut session = Session::open(scenario, Time(5_000_000)).expect("a run");
+    /// The first difference after an edit at 5 s.
+    fn difference(edit: Edit) -> Option<Time> {
+        let mut session = session_at(SHOP, Time(5_000_000));
         let before = session.edit(edit).expect("it is valid").expect("it changes something");
         let mut before = Before::new(before.shown().clone(), &session, 0.0);
         assert_eq!(before.resume(&mut session, PAUSE_MS / 2.0), Ok(false));
-        let mut portions = 0;
         while before.is_behind(&session) {
             before.resume(&mut session, PAUSE_MS).expect("both run");
-            portions += 1;
         }
-        (before.at, portions)
+        before.at
     }
 
     #[test]
     fn the_first_difference_after_an_edit_is_found() {
-        let text = |old: &str, new: &str| {
-            let typed = Scenario::parse(&SHOP.replace(old, new), catalogue::loaded());
-            Edit::Typed(Rc::new(typed.expect("a scenario")))
-        };
+        let text = |old: &str, new: &str| Edit::Typed(Rc::new(parse(&SHOP.replace(old, new))));
         // With more workers, the run is the same until five requests come at once.
-        let (at, _) = difference(text("workers=4", "workers=6"));
+        let at = difference(text("workers=4", "workers=6"));
         assert!((Time(1)..Time(3_000_000)).contains(&at.expect("they differ")), "{at:?}");
         // As many workers as a short queue never needs.
-        assert_eq!(difference(text("workers=4", "workers=4 queue=999")).0, None);
+        assert_eq!(difference(text("workers=4", "workers=4 queue=999")), None);
         // Other requests from the start on.
-        assert_eq!(difference(text("60/s", "61/s")).0, None);
-        assert_eq!(difference(Edit::Remove(0)).0, Some(Time(3_000_000)));
+        assert_eq!(difference(text("60/s", "61/s")), None);
+        assert_eq!(difference(Edit::Remove(0)), Some(Time(3_000_000)));
     }
 }

@@ -39,7 +39,7 @@ mod tests {
     use crate::command::{Command, Edit};
     use crate::comparison::command::{CompareWith, ComparisonCommand};
     use crate::review::tests::Page;
-    use scenario::link::Link;
+    use crate::testing::link_to;
 
     fn titles(page: &Page) -> Vec<String> {
         page.model.panes.iter().map(|pane| pane.session.document().title.to_string()).collect()
@@ -51,11 +51,7 @@ mod tests {
         page.press(Command::Comparison(ComparisonCommand::Open(CompareWith::Copy)));
         page.model.switch_pane();
         page.press(Command::Edit(Edit::Title("Right".into())));
-        let link = Link {
-            text: "faultline 3\ntitle Next\npattern bully\nuntil 1s\n".into(),
-            moment: None,
-        };
-        page.model.follow_link(&link.encode().expect("a link"));
+        page.model.follow_link(&link_to("faultline 3\ntitle Next\npattern bully\nuntil 1s\n"));
         assert_eq!(titles(&page), ["Next"]);
 
         for _ in 0..2 {

@@ -11,9 +11,10 @@ use crate::account::Tone;
 use crate::architecture::tests::{drag, grip};
 use crate::command::{Command, Edit};
 use crate::gallery::find::SearchHit;
-use crate::model::{Browser, Model};
+use crate::model::Model;
 use crate::stage::pointer::Target;
 use crate::startup::update::StartupSources;
+use crate::testing::{open_from, seek};
 use crate::update::update;
 use catalogue::{CARDS, Card};
 use kernel::ids::NodeId;
@@ -42,9 +43,7 @@ pub(crate) fn expectations() -> impl Iterator<Item = Expectation> {
 }
 
 pub(crate) fn press(card: &'static Card) -> Model {
-    let sources = StartupSources { fragment: None, stored: Vec::new(), tab: None };
-    let mut model = Model::open(&sources, Browser::still());
-    model.finish_opening();
+    let mut model = open_from(&StartupSources::default());
     update(&mut model, SearchHit::of(card).command());
     model
 }
@@ -57,10 +56,7 @@ pub(crate) fn card(id: &str) -> &'static Card {
 pub(crate) fn watch(model: &mut Model, seconds: f64) {
     let passed = Duration((seconds * model.playback.rate() * 1e6) as u64);
     let to = model.panes.active().session.now() + passed;
-    update(model, Command::Seek(to));
-    while model.panes.active().session.goal().is_some() {
-        update(model, Command::Frame(0.0));
-    }
+    seek(model, to);
 }
 
 pub(crate) fn headline(model: &Model) -> (Tone, String) {

@@ -9,7 +9,7 @@ use crate::playback::SPEEDS;
 use crate::sandbox::controls::{Button, Controls};
 use crate::sandbox::transcript;
 use crate::stage::Stage;
-use crate::startup::update::StartupSources;
+use crate::testing::visit;
 use crate::update::{settle, update};
 use kernel::action::Action;
 use kernel::time::{Duration, Time};
@@ -19,8 +19,7 @@ use scenario::sandbox::Declaration;
 const BUTTONS_MAX: usize = 4;
 
 fn open_in(browser: Browser, fragment: &str) -> Model {
-    let sources = StartupSources { fragment: Some(fragment.into()), stored: Vec::new(), tab: None };
-    let mut model = Model::open(&sources, browser);
+    let mut model = Model::open(&visit(fragment), browser);
     model.finish_opening();
     settle(&mut model, true, false);
     assert!(model.notices.is_empty(), "{fragment}: {}", model.notices[0].text);

@@ -120,8 +120,8 @@ impl JobState for ChartRuns {
 mod tests {
     use super::*;
     use crate::testing::parse;
-    use crate::workers::messages::{decode, encode};
     use crate::workers::task::Task;
+    use crate::workers::testing::finish;
     use kernel::ids::Seed;
 
     const LATE: &str =
@@ -134,22 +134,7 @@ mod tests {
     /// The bands that so many workers find, which take turns.
     fn bands(workers: u32) -> Rc<Bands> {
         let mut runs = ChartRuns::new(&scenario());
-        let mut tasks: Vec<Option<Task>> = (0..workers).map(|_| None).collect();
-        while runs.is_running() {
-            // The last one answers first.
-            for (worker, task) in (0..workers).zip(&mut tasks).rev() {
-                if task.is_none() {
-                    let request = runs.ask(worker).map(|it| decode(&encode(&it)));
-                    *task = request
-                        .map(|it| Task::begin(it.expect("it can be read")).expect("it can be run"));
-                }
-                let Some(working) = task else { continue };
-                let response = decode(&encode(&working.work(&|| true))).expect("it can be read");
-                if runs.receive(worker, response) {
-                    *task = None;
-                }
-            }
-        }
+        finish(&mut runs, workers);
         assert_eq!((runs.finished(), runs.failure), (RUNS, None));
         runs.bands.expect("they are known")
     }

@@ -233,8 +233,7 @@ impl JobState for Reruns {
 mod tests {
     use super::*;
     use crate::testing::parse;
-    use crate::workers::messages::{decode, encode};
-    use crate::workers::task::Task;
+    use crate::workers::testing::finish;
 
     const STORM: &str = "faultline 1\npattern design\nload users open 70/s\n  do server.ask\nservice server workers=1\n  on \
         ask: work 10ms\nedge users>server timeout=500ms retry=3 backoff=fixed(1ms)\npromise users answered within 1s for \
@@ -242,12 +241,7 @@ mod tests {
 
     /// Does what the workers do.
     fn work(reruns: &mut Reruns) {
-        while let Some(request) = reruns.ask(1) {
-            let read = decode(&encode(&request)).expect("a worker can read it");
-            let mut task = Task::begin(read).expect("it can be run");
-            while !reruns.receive(1, task.work(&|| true)) {}
-            assert!(task.is_done());
-        }
+        finish(reruns, 1);
         assert_eq!((reruns.left(), reruns.failure()), (0, None));
     }
 

@@ -153,27 +153,16 @@ impl JobState for SearchState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::workers::messages::{decode, encode};
     use crate::workers::task::Task;
+    use crate::workers::testing::finish;
 
     const UNSAFE: &str = "faultline 1\npattern raft\nwithout majority\nseed 0\nuntil 4s\n";
 
     /// Runs a search with `pool` workers that take turns.
     fn search(text: &str, seeds: Range<u64>, pool: u32) -> SearchState {
         let mut state = SearchState::new(text.into(), None, seeds);
-        let mut tasks: Vec<Option<Task>> = (0..pool).map(|_| None).collect();
-        while state.is_running() {
-            for (worker, task) in (0..pool).zip(&mut tasks) {
-                if task.is_none() {
-                    *task = state.ask(worker).map(|it| Task::begin(it).expect("can be done"));
-                }
-                let Some(working) = task else { continue };
-                let response = working.work(&|| true);
-                if state.receive(worker, response) {
-                    *task = None;
-                }
-            }
-        }
+        finish(&mut state, pool);
+        assert!(!state.is_running());
         state
     }
 
@@ -204,14 +193,6 @@ mod tests {
         assert_eq!(state.phase(), &SearchPhase::Clear);
         assert!(state.coverage.has_excused() && state.coverage.clients.has_harm());
         assert_eq!(state.coverage, search(text, 0..70, 1).coverage);
-        let coverage = Box::new(state.coverage);
-        let tried = Response::Tried {
-            count: 0,
-            simulated: kernel::time::Time::ZERO,
-            coverage,
-            found: None,
-        };
-        assert_eq!(decode(&encode(&tried)), Some(tried));
     }
 
     #[test]

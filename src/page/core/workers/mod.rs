@@ -5,3 +5,5 @@ pub mod messages;
 pub mod pool;
 mod remote;
 pub mod task;
+#[cfg(test)]
+pub(crate) mod testing;

@@ -76,6 +76,13 @@ impl<K: Copy + PartialEq + Display, T: Default> Recent<K, T> {
         Some(&mut known.past)
     }
 
+    /// Changes what is remembered of a transaction that has news, unless it is forgotten.
+    pub fn update(&mut self, key: K, change: &dyn Fn(&mut T)) {
+        if let Some(past) = self.get_mut(key) {
+            change(past);
+        }
+    }
+
     /// The figure of the transaction that matters most. Before any has begun, it is that of `first`.
     /// `subject` is [`Cluster::subject`]. `stalled` is the sentence while a client cannot begin a transaction.
     pub fn show(

@@ -18,15 +18,14 @@ impl Planted for Cqrs {
             property: "once",
             what: "The projection subtracts a sale twice, and moves on by one event.",
             scenario: A_SALE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Events(_, events) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Events(_, events) = message {
                     for recorded in events {
                         if let Event::Sold(count) = &mut recorded.event.event {
                             *count *= 2;
                         }
                     }
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -44,47 +43,40 @@ impl Planted for Cqrs {
             property: "converges",
             what: "The projection moves on without changing its rows.",
             scenario: A_SALE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Events(_, events) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Events(_, events) = message {
                     events.iter_mut().for_each(|recorded| recorded.event.event = Event::Sold(0));
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "durable",
             what: "The write model accepts commands without appending their events.",
             scenario: A_SALE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Request(Request { id, event: Some(_), .. }) => {
-                        cx.send(from, Message::Accepted(id, id));
-                    }
-                    _ => params.on_message(node, disk, from, message, cx),
+            mutation: Mutation::Reply(|message| match message {
+                Message::Request(Request { id, event: Some(_), .. }) => {
+                    Some(Message::Accepted(id, id))
                 }
+                _ => None,
             }),
         },
         Bug {
             property: "valid-decisions",
             what: "The write model rejects every sale.",
             scenario: A_SALE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Request(Request { id, event: Some(Event::Sold(_)), .. }) => {
-                        cx.send(from, Message::Refused(id));
-                    }
-                    _ => params.on_message(node, disk, from, message, cx),
+            mutation: Mutation::Reply(|message| match message {
+                Message::Request(Request { id, event: Some(Event::Sold(_)), .. }) => {
+                    Some(Message::Refused(id))
                 }
+                _ => None,
             }),
         },
         Bug {
             property: "progress",
             what: "Read models ignore queries.",
             scenario: A_SALE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                if !matches!(message, Message::Request(Request { event: None, .. })) {
-                    params.on_message(node, disk, from, message, cx);
-                }
+            mutation: Mutation::Discard(|message| {
+                matches!(message, Message::Request(Request { event: None, .. }))
             }),
         },
     ];

@@ -34,24 +34,21 @@ impl Planted for EventSourcing {
             property: "fold",
             what: "A service starts from a balance of 1.",
             scenario: RACE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Events(_, snapshot, _) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Events(_, snapshot, _) = message {
                     snapshot.balance += 1;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "durable",
             what: "The store acknowledges events without appending them.",
             scenario: RACE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Append(request, _, change) => {
-                        cx.send(from, Message::Appended(request, change.expected + 1));
-                    }
-                    _ => params.on_message(node, disk, from, message, cx),
+            mutation: Mutation::Reply(|message| match message {
+                Message::Append(request, _, change) => {
+                    Some(Message::Appended(request, change.expected + 1))
                 }
+                _ => None,
             }),
         },
         Bug {
@@ -78,11 +75,9 @@ impl Planted for EventSourcing {
             property: "progress",
             what: "The store reports a conflict for every event.",
             scenario: RACE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Append(request, ..) => cx.send(from, Message::Conflict(request)),
-                    _ => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::Append(request, ..) => Some(Message::Conflict(request)),
+                _ => None,
             }),
         },
     ];

@@ -2,7 +2,6 @@
 
 use super::{Isolation, Level, Node, Timer};
 use pattern::bugs::{Bug, Mutation, Planted};
-use pattern::prelude::*;
 
 impl Planted for Isolation {
     const BUGS: &'static [Bug<Isolation>] = &[
@@ -51,11 +50,7 @@ impl Planted for Isolation {
             what: "The transaction of a crashed client keeps its locks.",
             scenario: "pattern isolation idle_timeout=1s every=0ms\nat 1s input c0 put x=1\n\
                        at 1.2s crash c0\nat 1.5s input c1 put x=2, commit\nat 1.6s restart c0\nuntil 10s",
-            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
-                if !matches!(timer, Timer::Idle(_)) {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| matches!(timer, Timer::Idle(_))),
         },
     ];
 }

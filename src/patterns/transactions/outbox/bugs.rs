@@ -19,33 +19,29 @@ impl Planted for Outbox {
             property: "published-committed",
             what: "The broker stores an event under the next order.",
             scenario: TWO_STEPS,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Publish(event) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Publish(event) = message {
                     event.change.order += 1;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "confirmed-published",
             what: "The database commits a change without its row in the outbox.",
             scenario: TWO_STEPS,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Transaction { with_event, .. } = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Transaction { with_event, .. } = message {
                     *with_event = false;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "committed-published",
             what: "The broker acknowledges events without storing them.",
             scenario: TWO_STEPS,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Publish(event) => cx.send(from, Message::PublishResponse(event)),
-                    _ => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::Publish(event) => Some(Message::PublishResponse(event)),
+                _ => None,
             }),
         },
         Bug {
@@ -64,27 +60,21 @@ impl Planted for Outbox {
             property: "aggregate-order",
             what: "The relay skips the first event of an order.",
             scenario: TWO_STEPS,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::OutboxRows(rows) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::OutboxRows(rows) = message {
                     rows.retain(|(_, event)| event.change.step != Step::Placed);
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "progress",
             what: "The service rejects every command.",
             scenario: TWO_STEPS,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Command(command) => {
-                        cx.send(
-                            from,
-                            Message::CommandResponse { serial: command.serial, accepted: false },
-                        );
-                    }
-                    _ => params.on_message(node, disk, from, message, cx),
+            mutation: Mutation::Reply(|message| match message {
+                Message::Command(command) => {
+                    Some(Message::CommandResponse { serial: command.serial, accepted: false })
                 }
+                _ => None,
             }),
         },
     ];

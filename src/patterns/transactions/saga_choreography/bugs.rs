@@ -34,13 +34,9 @@ impl Planted for SagaChoreography {
             property: "ends",
             what: "The bus confirms the events of the last service without storing them.",
             scenario: ONE_SAGA,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Publish(event @ Event { step: 2, .. }) => {
-                        cx.send(from, Message::Published(event))
-                    }
-                    _ => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::Publish(event @ Event { step: 2, .. }) => Some(Message::Published(event)),
+                _ => None,
             }),
         },
         Bug {

@@ -36,11 +36,10 @@ impl Planted for SagaOrchestration {
             property: "all-or-nothing",
             what: "The client hears that a compensated saga is completed.",
             scenario: COMPENSATED,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Outcome { completed, .. } = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Outcome { completed, .. } = message {
                     *completed = true;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -74,11 +73,7 @@ impl Planted for SagaOrchestration {
             property: "ends",
             what: "The orchestrator ignores that a step is compensated.",
             scenario: COMPENSATED,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                if !matches!(message, Message::Compensated(_)) {
-                    params.on_message(node, disk, from, message, cx);
-                }
-            }),
+            mutation: Mutation::Discard(|message| matches!(message, Message::Compensated(_))),
         },
         Bug {
             property: "pivot-stands",
@@ -104,11 +99,9 @@ until 2s",
             property: "progress",
             what: "Services refuse every step.",
             scenario: "pattern saga-orchestration\nuntil 20s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Execute(saga, _) => cx.send(from, Message::Refused(saga)),
-                    _ => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::Execute(saga, _) => Some(Message::Refused(saga)),
+                _ => None,
             }),
         },
     ];

@@ -73,16 +73,16 @@ impl Sagas {
                 self.recent.begin(saga, Trace { past, ..Trace::default() }, cluster.now);
             }
             Report::Ended(saga, completed) => {
-                self.update(saga, &|trace| trace.past.ended = Some(Outcome::new(completed)));
+                self.recent.update(saga, &|trace| trace.past.ended = Some(Outcome::new(completed)));
             }
             Report::Compensated(saga, true) => {
                 let mut later = (0..length).map(|step| params.service(step)).filter(|at| *at > id);
                 if later.any(|service| cluster.disk(service).effect(saga).is_visible()) {
-                    self.update(saga, &|trace| trace.early |= step_bit(params, id));
+                    self.recent.update(saga, &|trace| trace.early |= step_bit(params, id));
                 }
             }
             Report::Looked(saga, visible) => {
-                self.update(saga, &|trace| trace.past.see(id, visible, length.into()));
+                self.recent.update(saga, &|trace| trace.past.see(id, visible, length.into()));
             }
             Report::Executed(_) | Report::Compensated(_, false) => {}
         }
@@ -101,26 +101,20 @@ impl Sagas {
             let target = step_bit(params, to);
             match *message {
                 Message::Execute(saga, _) => {
-                    self.update(saga, &|trace| trace.past.requested_steps |= target)
+                    self.recent.update(saga, &|trace| trace.past.requested_steps |= target)
                 }
                 Message::Compensate(saga, _) => {
-                    self.update(saga, &|trace| trace.past.requested_compensations |= target)
+                    self.recent.update(saga, &|trace| trace.past.requested_compensations |= target)
                 }
                 Message::CompensationFailed(saga) => {
-                    self.update(saga, &|trace| trace.stumbled |= own_step)
+                    self.recent.update(saga, &|trace| trace.stumbled |= own_step)
                 }
                 // A service responds with Executed immediately only if it has recognised a duplicate.
                 Message::Executed(saga) if matches!(received, Some(Message::Execute(..))) => {
-                    self.update(saga, &|trace| trace.past.deduplicated |= own_step);
+                    self.recent.update(saga, &|trace| trace.past.deduplicated |= own_step);
                 }
                 _ => {}
             }
-        }
-    }
-
-    fn update(&mut self, saga: Saga, change: &dyn Fn(&mut Trace)) {
-        if let Some(trace) = self.recent.get_mut(saga) {
-            change(trace);
         }
     }
 }

@@ -31,11 +31,9 @@ impl Planted for Tcc {
             property: "none-left",
             what: "A service acknowledges Cancel, and keeps the reservation.",
             scenario: REFUSED_TRIP,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Cancel(tid) => cx.send(from, Message::Cancelled(tid)),
-                    _ => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::Cancel(tid) => Some(Message::Cancelled(tid)),
+                _ => None,
             }),
         },
         Bug {
@@ -77,12 +75,9 @@ at 0.1s input k0 book
 at 0.122s partition k0 | s0 s1 s2
 at 2s heal
 until 4s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Expired(tid) => {
-                        params.on_message(node, disk, from, Message::Confirmed(tid), cx)
-                    }
-                    _ => params.on_message(node, disk, from, message, cx),
+            mutation: Mutation::Alter(|message| {
+                if let Message::Expired(tid) = *message {
+                    *message = Message::Confirmed(tid);
                 }
             }),
         },
@@ -95,21 +90,15 @@ network latency=10ms
 at 0.1s input k0 book
 at 0.115s crash k0
 until 2s",
-            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
-                if !matches!(timer, Timer::Hold(_)) {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| matches!(timer, Timer::Hold(_))),
         },
         Bug {
             property: "progress",
             what: "Services refuse every Try.",
             scenario: "pattern tcc stock=50\nuntil 8s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Try(tid) => cx.send(from, Message::Refused(tid)),
-                    _ => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::Try(tid) => Some(Message::Refused(tid)),
+                _ => None,
             }),
         },
     ];

@@ -44,11 +44,7 @@ until 2s",
             property: "decided",
             what: "A new leader waits for the state of the crashed coordinator forever.",
             scenario: COORDINATOR_CRASHES,
-            mutation: Mutation::<Self>::Timer(|params, process, disk, timer, cx| {
-                if timer != Timer::Answer {
-                    params.on_timer(process, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| timer == Timer::Answer),
         },
         Bug {
             property: "commit-validity",
@@ -84,12 +80,9 @@ until 2s",
             property: "progress",
             what: "The coordinator counts every vote as No.",
             scenario: "pattern three-phase-commit\nuntil 8s",
-            mutation: Mutation::<Self>::Message(|params, process, disk, (from, message), cx| {
-                match message {
-                    Message::Yes(tid) => {
-                        params.on_message(process, disk, from, Message::No(tid), cx)
-                    }
-                    _ => params.on_message(process, disk, from, message, cx),
+            mutation: Mutation::Alter(|message| {
+                if let Message::Yes(tid) = *message {
+                    *message = Message::No(tid);
                 }
             }),
         },

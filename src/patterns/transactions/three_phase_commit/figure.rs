@@ -93,9 +93,9 @@ impl Illustrator<ThreePhaseCommit> for Phases {
             Some(Message::CanCommit(tid, _)) => {
                 self.transactions.begin(tid, Past::default(), cluster.now)
             }
-            Some(Message::No(tid)) => self.update(tid, &|past| past.no.insert(id)),
+            Some(Message::No(tid)) => self.transactions.update(tid, &|past| past.no.insert(id)),
             Some(Message::StateRequest(tid, _)) => {
-                self.update(tid, &|past| past.leaders.insert(id))
+                self.transactions.update(tid, &|past| past.leaders.insert(id))
             }
             _ => {}
         }
@@ -131,14 +131,6 @@ impl Illustrator<ThreePhaseCommit> for Phases {
             Drawing { params, cluster, tid, past, decisions: Decisions::of(cluster, tid) }.picture()
         };
         self.transactions.show("The three phases of", Tid(1), cluster.subject(), None, &draw)
-    }
-}
-
-impl Phases {
-    fn update(&mut self, tid: Tid, change: &dyn Fn(&mut Past)) {
-        if let Some(past) = self.transactions.get_mut(tid) {
-            change(past);
-        }
     }
 }
 

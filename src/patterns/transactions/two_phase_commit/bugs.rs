@@ -47,11 +47,10 @@ impl Planted for TwoPhaseCommit {
             property: "ac2-commit-validity",
             what: "The coordinator counts every vote as Yes.",
             scenario: REFUSAL,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Vote(_, is_yes) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Vote(_, is_yes) = message {
                     *is_yes = true;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -78,10 +77,8 @@ until 3s",
             property: "decided",
             what: "Participants ignore aborts.",
             scenario: REFUSAL,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                if !matches!(message, Message::Decision(_, Decision::Abort)) {
-                    params.on_message(node, disk, from, message, cx);
-                }
+            mutation: Mutation::Discard(|message| {
+                matches!(message, Message::Decision(_, Decision::Abort))
             }),
         },
         Bug {
@@ -111,11 +108,10 @@ until 3s",
             property: "reported",
             what: "The client hears of a commit whatever was decided.",
             scenario: REFUSAL,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Outcome(_, decision) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Outcome(_, decision) = message {
                     *decision = Decision::Commit;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {

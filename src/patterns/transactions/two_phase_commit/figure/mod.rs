@@ -107,13 +107,9 @@ impl Votes {
                 let past = Past { members, request, duplicate_of, ..Past::default() };
                 self.transactions.begin(tid, past, now);
             }
-            Step::GaveUp(tid) => {
-                let Some(past) = self.transactions.get_mut(tid) else { return };
-                past.has_given_up = true;
-            }
+            Step::GaveUp(tid) => self.transactions.update(tid, &|past| past.has_given_up = true),
             Step::Decided(tid, decision) => {
-                let Some(past) = self.transactions.get_mut(tid) else { return };
-                past.decision = Some(decision);
+                self.transactions.update(tid, &|past| past.decision = Some(decision));
             }
             Step::Voted(..) => {}
         }

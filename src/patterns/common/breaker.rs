@@ -94,6 +94,17 @@ states! {
     }
 }
 
+impl State {
+    /// Its name within a sentence.
+    pub fn in_words(self) -> &'static str {
+        match self {
+            State::Closed => "closed",
+            State::Open => "open",
+            State::HalfOpen => "half-open",
+        }
+    }
+}
+
 /// What was counted in a generation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Counts {

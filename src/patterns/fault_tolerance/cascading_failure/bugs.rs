@@ -26,11 +26,7 @@ impl Planted for CascadingFailure {
             property: "threads-come-back",
             what: "One call has no timeout, while others come and go.",
             scenario: "pattern cascading-failure\nat 0s crash c0\nat 1s restart c0\nuntil 10s",
-            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
-                if timer != Timer::Timeout(1) {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| timer == Timer::Timeout(1)),
         },
         Bug {
             property: "requests-served",

@@ -57,11 +57,7 @@ pattern circuit-breaker timeout=500ms reset=1s
 at 0s cut d0>a0
 at 1s heal
 until 5s",
-            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
-                if timer != Timer::Call(1) {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| timer == Timer::Call(1)),
         },
         Bug {
             property: "closes-again",
@@ -75,11 +71,11 @@ until 5s",
             property: "orders-served",
             what: "After a while the caller responds to every order with the fallback.",
             scenario: OUTAGE,
-            mutation: Mutation::Message(|params, node, disk, (from, message), cx| match message {
+            mutation: Mutation::Reply(|message| match message {
                 Message::Request { number: number @ 50.., order: true, .. } => {
-                    cx.send(from, Message::Response(number, Answer::Fallback));
+                    Some(Message::Response(number, Answer::Fallback))
                 }
-                _ => params.on_message(node, disk, from, message, cx),
+                _ => None,
             }),
         },
         Bug {

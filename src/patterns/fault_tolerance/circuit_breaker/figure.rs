@@ -7,7 +7,7 @@
 use super::caller::{Caller, Ending, Job};
 use super::dependency::{Dependency, Finished, Health, IdSet};
 use super::message::{Answer, Message};
-use super::properties::{caller, health, in_words};
+use super::properties::{caller, health};
 use super::protocol::{THE_CALLER, THE_DEPENDENCY};
 use super::{CircuitBreaker as Params, Node, Policy, Timer};
 use super::{Cluster, Fallback};
@@ -313,7 +313,7 @@ fn circuit_chip(params: &Params, caller: &Caller) -> Chip {
 
 /// The state that operators see.
 fn reported_chip(caller: &Caller) -> Chip {
-    let reported = in_words(caller.reported);
+    let reported = caller.reported.in_words();
     if caller.reported != caller.breaker.last_state() {
         return solid(format!("still “{reported}”|{reported}"), Hue::Violation);
     }

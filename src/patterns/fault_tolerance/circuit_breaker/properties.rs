@@ -258,17 +258,9 @@ fn failed_probe_reopens(_: &Params, audit: &mut Audit, cluster: &Cluster, id: No
 fn state_reported(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(Node::Caller(caller)) = cluster.node(id) else { return Ok(()) };
     cluster.violation_if(audit.state.filter(|state| *state != caller.reported), |state| {
-        let [state, reported] = [state, caller.reported].map(in_words);
+        let [state, reported] = [state, caller.reported].map(State::in_words);
         format!("the circuit of {} is {state}, but is reported as {reported}", cluster.name(id))
     })
-}
-
-pub(super) fn in_words(state: State) -> &'static str {
-    match state {
-        State::Closed => "closed",
-        State::Open => "open",
-        State::HalfOpen => "half-open",
-    }
 }
 
 fn orders_once(_: &Params, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {

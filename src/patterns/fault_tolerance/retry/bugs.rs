@@ -32,11 +32,10 @@ impl Planted for Retry {
             property: "transient-only",
             what: "The client takes every error for a 503.",
             scenario: "pattern retry clients=1 every=0ms\nat 1s input c0 call invalid\nuntil 2s",
-            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Failure(_, error) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Failure(_, error) = message {
                     *error = Error::Unavailable;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -59,21 +58,13 @@ impl Planted for Retry {
             property: "calls-end",
             what: "One call never wakes from its back-off, while others come and go.",
             scenario: "pattern retry clients=1 base=20ms timeout=100ms\nat 0s crash s0\nat 1s restart s0\nuntil 5s",
-            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
-                if timer != Timer::Backoff(1) {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| timer == Timer::Backoff(1)),
         },
         Bug {
             property: "calls-succeed",
             what: "A restarted server never listens again.",
             scenario: "pattern retry\nat 1s input s0 restart\nuntil 20s",
-            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
-                if timer != Timer::Restart {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| timer == Timer::Restart),
         },
         Bug {
             property: "host-budgeted",

@@ -25,11 +25,7 @@ impl Planted for Timeout {
             property: "threads-come-back",
             what: "One request has no timeout, while others come and go.",
             scenario: OUTAGE,
-            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
-                if timer != Timer::Timeout(15) {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| timer == Timer::Timeout(15)),
         },
         Bug {
             property: "requests-served",

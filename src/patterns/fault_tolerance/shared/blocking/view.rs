@@ -1,7 +1,6 @@
 //! What cards and the inspector show of services, users and messages.
 
 use super::*;
-use common::breaker::State;
 
 pub(crate) fn node<P>(_: &P, node: &Node, _: &Disk) -> NodeView {
     let mut view = NodeView::default();
@@ -44,12 +43,7 @@ fn show_service(service: &Service, view: &mut NodeView) {
         common::facts::pool(view, fullest);
     }
     if let Some(breaker) = &service.breaker {
-        let state = match breaker.last_state() {
-            State::Closed => "closed",
-            State::Open => "open",
-            State::HalfOpen => "half-open",
-        };
-        view.field("circuit", state);
+        view.field("circuit", breaker.last_state().in_words());
     }
     for (name, pool) in service.pool_names.iter().zip(&service.pools) {
         let [busy, waiting] = [pool.busy().count(), pool.waiting().len()];

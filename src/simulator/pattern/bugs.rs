@@ -36,6 +36,14 @@ type Handler<P, E> = fn(&P, &mut <P as Pattern>::Node, &mut <P as Pattern>::Disk
 pub enum Mutation<P: Pattern> {
     /// The handlers run with other parameters than the checks see.
     Params(fn(&mut P)),
+    /// Receivers discard the messages for which this is true.
+    Discard(fn(&P::Msg) -> bool),
+    /// The timers for which this is true expire without effect.
+    DiscardTimer(fn(P::Timer) -> bool),
+    /// This changes each message before its receiver handles it.
+    Alter(fn(&mut P::Msg)),
+    /// If this returns a response, the receiver sends that back instead of handling the message.
+    Reply(fn(P::Msg) -> Option<P::Msg>),
     /// This replaces [`Pattern::on_message`], which it may call.
     Message(Handler<P, (NodeId, P::Msg)>),
     /// This replaces [`Pattern::on_timer`], which it may call.
@@ -59,6 +67,18 @@ impl<P: Pattern> Mutation<P> {
                 let mut changed = pattern.clone();
                 change(&mut changed);
                 call(&changed, node, disk, event, cx);
+            }
+            (Mutation::Discard(is_lost), Event::Message(_, message), Some(_))
+                if is_lost(&message) => {}
+            (Mutation::DiscardTimer(is_lost), Event::Timer(timer), Some(_)) if is_lost(timer) => {}
+            (Mutation::Alter(change), Event::Message(from, mut message), Some(node)) => {
+                change(&mut message);
+                pattern.on_message(node, disk, from, message, cx);
+            }
+            (Mutation::Reply(reply), Event::Message(from, message), Some(_))
+                if let Some(response) = reply(message.clone()) =>
+            {
+                cx.send(from, response);
             }
             (Mutation::Message(handle), Event::Message(from, message), Some(node)) => {
                 handle(pattern, node, disk, (from, message), cx);

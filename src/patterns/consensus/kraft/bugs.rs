@@ -25,11 +25,10 @@ until 2s",
             property: "committed-kept",
             what: "a replica stores another record than the leader has sent",
             scenario: "pattern kraft\nuntil 1s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::FetchResponse { records, .. } = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::FetchResponse { records, .. } = message {
                     records.iter_mut().for_each(|entry| entry.record = Record::LeaderChange);
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -56,11 +55,7 @@ until 5s",
             property: "partition-led",
             what: "the leader never fences a broker that stays cut off",
             scenario: "pattern kraft\nnetwork latency=10ms\nat 1s partition b0 | c0 c1 c2\nuntil 11s",
-            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
-                if !matches!(timer, Timer::Session(_)) {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| matches!(timer, Timer::Session(_))),
         },
         Bug {
             property: "partition-led",

@@ -16,11 +16,9 @@ at 0.1s input c0 put x=1
 at 0.3s crash n0
 at 0.4s input c1 put x=2
 until 3s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                let Message::Accept { ballot, slot, .. } = message else {
-                    return params.on_message(node, disk, from, message, cx);
-                };
-                cx.send(from, Message::Accepted { ballot, slot });
+            mutation: Mutation::Reply(|message| match message {
+                Message::Accept { ballot, slot, .. } => Some(Message::Accepted { ballot, slot }),
+                _ => None,
             }),
         },
         Bug {

@@ -44,11 +44,10 @@ impl Planted for Paxos {
             property: "validity",
             what: "an acceptor stores a placeholder instead of the proposed value",
             scenario: "pattern paxos proposers=1\nuntil 1s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Accept(proposal) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Accept(proposal) = message {
                     proposal.value = 'Z';
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
     ];

@@ -33,11 +33,10 @@ impl Planted for Raft {
             property: "election-safety",
             what: "A candidate counts every response as a vote",
             scenario: "pattern raft nodes=3\nat 50ms input n0 timeout\nat 50ms input n1 timeout\nuntil 2s",
-            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::RequestVoteResponse { granted, .. } = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::RequestVoteResponse { granted, .. } = message {
                     *granted = true;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -57,11 +56,10 @@ impl Planted for Raft {
             property: "log-matching",
             what: "A follower stores a batch of entries in the wrong order",
             scenario: REPLACED,
-            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::AppendEntries { entries, .. } = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::AppendEntries { entries, .. } = message {
                     entries.reverse();
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -121,21 +119,16 @@ impl Planted for Raft {
             property: "commands-answered",
             what: "A client does not retry after a timeout",
             scenario: LEADER_CRASHES,
-            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
-                if !matches!(timer, Timer::Request(_)) {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| matches!(timer, Timer::Request(_))),
         },
         Bug {
             property: "undisturbed",
             what: "A server counts every response as a pre-vote",
             scenario: "pattern raft pre_vote=on\nat 50ms input n0 timeout\nat 1s cut n0>n4\nuntil 3s",
-            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::PreVoteResponse { granted, .. } = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::PreVoteResponse { granted, .. } = message {
                     *granted = true;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
     ];

@@ -15,11 +15,9 @@ at 0.1s input c0 put x=1
 at 0.3s crash n0
 at 0.4s input c1 get x
 until 1s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Store(round, _) => cx.send(from, Message::Stored(round)),
-                    message => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::Store(round, _) => Some(Message::Stored(round)),
+                _ => None,
             }),
         },
         Bug {

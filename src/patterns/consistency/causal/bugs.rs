@@ -3,7 +3,6 @@
 use super::{Causal, Message};
 use crate::shared::versions::VersionVector;
 use pattern::bugs::{Bug, Mutation, Planted};
-use pattern::prelude::*;
 
 impl Planted for Causal {
     const BUGS: &'static [Bug<Causal>] = &[
@@ -17,22 +16,17 @@ at 0.05s link n0>n2 latency=300ms
 at 0.1s input n0 comment
 at 0.15s input n1 reply
 until 1s",
-            mutation: Mutation::<Self>::Message(|params, node, shown, (from, mut message), cx| {
-                if let Message::Comment(comment) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Comment(comment) = message {
                     comment.what.read = VersionVector::default();
                 }
-                params.on_message(node, shown, from, message, cx);
             }),
         },
         Bug {
             property: "all-shown",
             what: "a replica ignores what anti-entropy sends it, while users go on writing",
             scenario: "pattern causal comment_every=100ms\nat 0.5s cut n0>n2\nat 1s heal\nuntil 6s",
-            mutation: Mutation::<Self>::Message(|params, node, shown, (from, message), cx| {
-                if !matches!(message, Message::Missed(_)) {
-                    params.on_message(node, shown, from, message, cx);
-                }
-            }),
+            mutation: Mutation::Discard(|message| matches!(message, Message::Missed(_))),
         },
     ];
 }

@@ -17,12 +17,10 @@ at 0.1s input c0 put x=1
 at 0.3s crash n0
 at 0.4s input c1 get x
 until 1s",
-            mutation: Mutation::<Self>::Message(
-                |params, node, disk, (from, message), cx| match message {
-                    Message::Store(copy) => cx.send(from, Message::Stored(copy)),
-                    message => params.on_message(node, disk, from, message, cx),
-                },
-            ),
+            mutation: Mutation::Reply(|message| match message {
+                Message::Store(copy) => Some(Message::Stored(copy)),
+                _ => None,
+            }),
         },
         Bug {
             property: "keeps-siblings",

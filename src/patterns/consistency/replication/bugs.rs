@@ -21,11 +21,7 @@ impl Planted for Replication {
             property: "writes-finish",
             what: "Clients keep writing to the first primary after a failover.",
             scenario: "pattern replication every=0ms\nat 0.5s crash n0\nat 0.6s input c0 write\nuntil 6s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                if !matches!(message, Message::Primary(..)) {
-                    params.on_message(node, disk, from, message, cx);
-                }
-            }),
+            mutation: Mutation::Discard(|message| matches!(message, Message::Primary(..))),
         },
     ];
 }

@@ -2,18 +2,15 @@
 
 use super::{Message, Node, SessionGuarantees, Timer};
 use pattern::bugs::{Bug, Mutation, Planted};
-use pattern::prelude::*;
 
 /// A response to a read loses its oldest value.
-const DROPS_FIRST_VALUE: Mutation<SessionGuarantees> =
-    Mutation::<SessionGuarantees>::Message(|params, node, disk, (from, mut message), cx| {
-        if let Message::ReadResponse { posts, .. } = &mut message
-            && posts.len() > 1
-        {
-            posts.remove(0);
-        }
-        params.on_message(node, disk, from, message, cx);
-    });
+const DROPS_FIRST_VALUE: Mutation<SessionGuarantees> = Mutation::Alter(|message| {
+    if let Message::ReadResponse { posts, .. } = message
+        && posts.len() > 1
+    {
+        posts.remove(0);
+    }
+});
 
 impl Planted for SessionGuarantees {
     const BUGS: &'static [Bug<SessionGuarantees>] = &[
@@ -25,11 +22,10 @@ pattern session lag=600ms request_every=0ms
 at 0.2s input c0 append 1 to t
 at 0.4s input c0 get t
 until 1s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Read { token, .. } = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Read { token, .. } = message {
                     *token = 0;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -71,11 +67,10 @@ until 2s",
             property: "consistent-prefix",
             what: "a replica stores another value than the primary has sent",
             scenario: "pattern session request_every=0ms\nat 0.1s input c0 append 1 to t\nuntil 1s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Replicate { entries, .. } = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Replicate { entries, .. } = message {
                     entries.iter_mut().for_each(|entry| entry.value += 1);
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -97,24 +92,16 @@ until 2s",
             property: "requests-served",
             what: "every server is too old for every read, so that all reads fail while writes succeed",
             scenario: "pattern session\nuntil 6s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Read { serial, .. } => {
-                        cx.send(from, Message::TooOld { serial, lsn: 0 })
-                    }
-                    message => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::Read { serial, .. } => Some(Message::TooOld { serial, lsn: 0 }),
+                _ => None,
             }),
         },
         Bug {
             property: "replicated",
             what: "the primary never sends a lost entry again, while clients go on writing",
             scenario: "pattern session\nat 0.2s cut p0>r1\nat 1s heal\nuntil 6s",
-            mutation: Mutation::<Self>::Timer(|params, node, disk, timer, cx| {
-                if timer != Timer::Resend {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| timer == Timer::Resend),
         },
     ];
 }

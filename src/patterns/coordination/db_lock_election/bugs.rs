@@ -22,22 +22,20 @@ impl Planted for DbLockElection {
             property: "steps-down",
             what: "The driver reports an UPDATE of no rows as a success.",
             scenario: "pattern db-lock-election\nat 2.1s pause i0\nat 6.5s resume i0\nuntil 8s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::NoRow(term) = message {
-                    message = Message::Updated(term);
+            mutation: Mutation::Alter(|message| {
+                if let Message::NoRow(term) = *message {
+                    *message = Message::Updated(term);
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "job-once",
             what: "A new leader does not read which job was run last.",
             scenario: "pattern db-lock-election\nat 5.5s crash i0\nuntil 9.9s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Inserted(_, last_job) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Inserted(_, last_job) = message {
                     *last_job = 0;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -55,11 +53,9 @@ impl Planted for DbLockElection {
             property: "jobs-finish",
             what: "The database acknowledges a result without storing it.",
             scenario: "pattern db-lock-election\nuntil 24s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Result(_, job) => cx.send(from, Message::Stored(job)),
-                    _ => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::Result(_, job) => Some(Message::Stored(job)),
+                _ => None,
             }),
         },
         Bug {

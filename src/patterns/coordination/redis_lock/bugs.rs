@@ -10,13 +10,9 @@ impl Planted for RedisLock {
             property: "no-lost-update",
             what: "The storage acknowledges a write without storing it.",
             scenario: "pattern redis-lock\nuntil 3s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Write(token, _, 2) => {
-                        cx.send(from, Message::WriteResponse(token, true))
-                    }
-                    _ => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::Write(token, _, 2) => Some(Message::WriteResponse(token, true)),
+                _ => None,
             }),
         },
         Bug {

@@ -23,11 +23,7 @@ impl Planted for Swim {
             property: "agreement",
             what: "A suspicion never ends.",
             scenario: "pattern swim members=4 reconnect=1\nat 1s crash n3\nuntil 20s",
-            mutation: Mutation::<Self>::Timer(|params, member, disk, timer, cx| {
-                if !matches!(timer, Timer::Suspicion(_)) {
-                    params.on_timer(member, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| matches!(timer, Timer::Suspicion(_))),
         },
         Bug {
             property: "agreement",

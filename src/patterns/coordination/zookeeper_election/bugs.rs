@@ -13,11 +13,10 @@ impl Planted for ZookeeperElection {
             property: "one-notified",
             what: "The list of children ends after its first znode",
             scenario: LEADER_CRASHES,
-            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Answer(_, Answer::Reply(Reply::Children(znodes))) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Answer(_, Answer::Reply(Reply::Children(znodes))) = message {
                     znodes.truncate(1);
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -37,10 +36,8 @@ impl Planted for ZookeeperElection {
             property: "leader-found",
             what: "A candidate ignores its watch",
             scenario: LEADER_CRASHES,
-            mutation: Mutation::Message(|params, node, disk, (from, message), cx| {
-                if !matches!(message, Message::Answer(_, Answer::Reply(Reply::Deleted(_)))) {
-                    params.on_message(node, disk, from, message, cx);
-                }
+            mutation: Mutation::Discard(|message| {
+                matches!(message, Message::Answer(_, Answer::Reply(Reply::Deleted(_))))
             }),
         },
         Bug {

@@ -2,7 +2,6 @@
 
 use super::{Delivery, Message};
 use pattern::bugs::{Bug, Mutation, Planted};
-use pattern::prelude::*;
 
 const ONE_MESSAGE: &str = "\
 pattern delivery every=0ms
@@ -28,43 +27,34 @@ until 1s",
             property: "effect-first",
             what: "The database confirms a transaction without writing it.",
             scenario: ONE_MESSAGE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Transaction(number, ..) => cx.send(from, Message::Committed(number)),
-                    _ => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::Transaction(number, ..) => Some(Message::Committed(number)),
+                _ => None,
             }),
         },
         Bug {
             property: "never-lost",
             what: "The broker ignores consumers that ask for messages.",
             scenario: ONE_MESSAGE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                if !matches!(message, Message::Receive) {
-                    params.on_message(node, disk, from, message, cx);
-                }
-            }),
+            mutation: Mutation::Discard(|message| matches!(message, Message::Receive)),
         },
         Bug {
             property: "durable",
             what: "The broker confirms a message without storing it.",
             scenario: ONE_MESSAGE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Publish(item) => cx.send(from, Message::Published(item.number)),
-                    _ => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::Publish(item) => Some(Message::Published(item.number)),
+                _ => None,
             }),
         },
         Bug {
             property: "progress",
             what: "Consumers fail at every message, so that all become dead letters.",
             scenario: "pattern delivery\nuntil 10s",
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Deliver(item, ..) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Deliver(item, ..) = message {
                     item.poison = true;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
     ];

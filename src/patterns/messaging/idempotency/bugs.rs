@@ -30,65 +30,52 @@ impl Planted for Idempotency {
             property: "same-response",
             what: "The response to a retry names another charge.",
             scenario: LOST_RESPONSE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Response(Response { attempt: 2.., status, .. }) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Response(Response { attempt: 2.., status, .. }) = message {
                     *status = Status::Paid(2);
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "one-request",
             what: "The store charges a dollar more than it is asked to.",
             scenario: ONE_PAYMENT,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Query(query) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Query(query) = message {
                     query.amount += 1;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "one-request",
             what: "Servers reject every payment.",
             scenario: ONE_PAYMENT,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Request(request) => {
-                        let status = Status::Mismatch;
-                        let response = Response { serial: request.serial, attempt: 1, status };
-                        cx.send(from, Message::Response(response));
-                    }
-                    _ => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| {
+                let Message::Request(request) = message else { return None };
+                let status = Status::Mismatch;
+                Some(Message::Response(Response { serial: request.serial, attempt: 1, status }))
             }),
         },
         Bug {
             property: "payments-answered",
             what: "The store refuses every claim.",
             scenario: ONE_PAYMENT,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Query(Query { token, ask: Ask::Claim, .. }) => {
-                        cx.send(from, Message::Answer(Answer(token, Reply::Refused(None))));
-                    }
-                    _ => params.on_message(node, disk, from, message, cx),
+            mutation: Mutation::Reply(|message| match message {
+                Message::Query(Query { token, ask: Ask::Claim, .. }) => {
+                    Some(Message::Answer(Answer(token, Reply::Refused(None))))
                 }
+                _ => None,
             }),
         },
         Bug {
             property: "receipt-for-charge",
             what: "The store acknowledges a charge without writing it.",
             scenario: ONE_PAYMENT,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::Query(Query {
-                        token, ask: Ask::Charge(Condition::Claimed), ..
-                    }) => {
-                        cx.send(from, Message::Answer(Answer(token, Reply::Charged(1))));
-                    }
-                    _ => params.on_message(node, disk, from, message, cx),
+            mutation: Mutation::Reply(|message| match message {
+                Message::Query(Query { token, ask: Ask::Charge(Condition::Claimed), .. }) => {
+                    Some(Message::Answer(Answer(token, Reply::Charged(1))))
                 }
+                _ => None,
             }),
         },
     ];

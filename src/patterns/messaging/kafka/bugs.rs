@@ -38,18 +38,20 @@ until 2s",
             property: "no-duplicates",
             what: "The leader stores the first record under every sequence number.",
             scenario: RECORDS,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                let message = with_value(message, |_| Value::Event(1));
-                params.on_message(node, disk, from, message, cx);
+            mutation: Mutation::Alter(|message| {
+                if let Message::Produce(record, _) = message {
+                    record.value = Value::Event(1);
+                }
             }),
         },
         Bug {
             property: "ordered",
             what: "The leader swaps records.",
             scenario: RECORDS,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                let message = with_value(message, |value| Value::Event(value.number() ^ 1));
-                params.on_message(node, disk, from, message, cx);
+            mutation: Mutation::Alter(|message| {
+                if let Message::Produce(record, _) = message {
+                    record.value = Value::Event(record.value.number() ^ 1);
+                }
             }),
         },
         Bug {
@@ -76,30 +78,16 @@ until 2s",
             property: "acknowledged",
             what: "The leader stops responding to the producer.",
             scenario: RECORDS,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                if !matches!(message, Message::Produced(_, 2..)) {
-                    params.on_message(node, disk, from, message, cx);
-                }
-            }),
+            mutation: Mutation::Discard(|message| matches!(message, Message::Produced(_, 2..))),
         },
         Bug {
             property: "consumed",
             what: "The coordinator confirms an offset without storing it.",
             scenario: RECORDS,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                match message {
-                    Message::OffsetCommit(batch) => cx.send(from, Message::Committed(batch)),
-                    _ => params.on_message(node, disk, from, message, cx),
-                }
+            mutation: Mutation::Reply(|message| match message {
+                Message::OffsetCommit(batch) => Some(Message::Committed(batch)),
+                _ => None,
             }),
         },
     ];
-}
-
-/// A message in which the record that is produced, if there is one, has another value.
-fn with_value(mut message: Message, change: fn(Value) -> Value) -> Message {
-    if let Message::Produce(record, _) = &mut message {
-        record.value = change(record.value);
-    }
-    message
 }

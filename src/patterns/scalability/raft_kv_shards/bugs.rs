@@ -18,34 +18,32 @@ impl Planted for RaftKvShards {
             property: "linearizable",
             what: "The contents of a shard are lost on their way to the new owner",
             scenario: MOVE,
-            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Reply(Reply::Frozen(.., contents)) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Reply(Reply::Frozen(.., contents)) = message {
                     contents.list.clear();
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "one-owner",
             what: "The old owner acknowledges FreezeShard without putting it into its log",
             scenario: MOVE,
-            mutation: Mutation::Message(|params, node, disk, (from, message), cx| match message {
+            mutation: Mutation::Reply(|message| match message {
                 Message::Request((_, Command::Freeze(number, shard))) => {
-                    let reply = Reply::Frozen(number, shard, Contents::default());
-                    cx.send(from, Message::Reply(reply));
+                    Some(Message::Reply(Reply::Frozen(number, shard, Contents::default())))
                 }
-                message => params.on_message(node, disk, from, message, cx),
+                _ => None,
             }),
         },
         Bug {
             property: "moves-end",
             what: "The new owner acknowledges InstallShard without putting it into its log",
             scenario: MOVE,
-            mutation: Mutation::Message(|params, node, disk, (from, message), cx| match message {
+            mutation: Mutation::Reply(|message| match message {
                 Message::Request((_, Command::Install(number, shard, _))) => {
-                    cx.send(from, Message::Reply(Reply::Installed(number, shard)));
+                    Some(Message::Reply(Reply::Installed(number, shard)))
                 }
-                message => params.on_message(node, disk, from, message, cx),
+                _ => None,
             }),
         },
         Bug {

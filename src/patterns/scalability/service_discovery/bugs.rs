@@ -43,11 +43,7 @@ impl Planted for ServiceDiscovery {
             property: "all-listed",
             what: "The registry accepts only the first registration of an instance.",
             scenario: CRASH,
-            mutation: Mutation::Message(|params, node, disk, (from, message), cx| {
-                if !matches!(message, Message::Register(2..)) {
-                    params.on_message(node, disk, from, message, cx);
-                }
-            }),
+            mutation: Mutation::Discard(|message| matches!(message, Message::Register(2..))),
         },
         Bug {
             property: "calls-succeed",
@@ -56,11 +52,7 @@ impl Planted for ServiceDiscovery {
 pattern service-discovery check_interval=1s check_timeout=500ms refresh=200ms every=100ms
 at 2s crash i1
 until 20s",
-            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
-                if timer != Timer::Call {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| timer == Timer::Call),
         },
         Bug {
             property: "in-turn",

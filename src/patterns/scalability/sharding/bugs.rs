@@ -32,23 +32,20 @@ impl Planted for Sharding {
             property: "no-key-lost",
             what: "the new owner acknowledges keys without storing them",
             scenario: MOVE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                let Message::Transfer(epoch, items) = message else {
-                    return params.on_message(node, disk, from, message, cx);
-                };
+            mutation: Mutation::Reply(|message| {
+                let Message::Transfer(epoch, items) = message else { return None };
                 let keys = items.iter().map(|(key, _)| *key).collect();
-                cx.send(from, Message::TransferResponse(epoch, keys));
+                Some(Message::TransferResponse(epoch, keys))
             }),
         },
         Bug {
             property: "linearizable",
             what: "keys move without their values",
             scenario: MOVE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, mut message), cx| {
-                if let Message::Transfer(_, items) = &mut message {
+            mutation: Mutation::Alter(|message| {
+                if let Message::Transfer(_, items) = message {
                     items.iter_mut().for_each(|(_, item)| item.value = None);
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -81,11 +78,9 @@ impl Planted for Sharding {
             property: "requests-answered",
             what: "a router drops scans",
             scenario: MOVE,
-            mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                if !matches!(message, Message::Request(request) if request.op == Op::Scan) {
-                    params.on_message(node, disk, from, message, cx);
-                }
-            }),
+            mutation: Mutation::Discard(
+                |message| matches!(message, Message::Request(request) if request.op == Op::Scan),
+            ),
         },
     ];
 }

@@ -20,22 +20,20 @@ impl Planted for Tracing {
             property: "one-trace",
             what: "The database driver truncates the trace id.",
             scenario: MISSES,
-            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
-                if let Some(context) = query_context(&mut message) {
+            mutation: Mutation::Alter(|message| {
+                if let Some(context) = query_context(message) {
                     context.trace &= 0xffff;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "one-root",
             what: "The database driver passes on the trace id without the parent.",
             scenario: MISSES,
-            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
-                if let Some(context) = query_context(&mut message) {
+            mutation: Mutation::Alter(|message| {
+                if let Some(context) = query_context(message) {
                     context.parent = None;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
@@ -54,22 +52,17 @@ impl Planted for Tracing {
             property: "whole-traces",
             what: "The database driver drops the sampled flag.",
             scenario: MISSES,
-            mutation: Mutation::Message(|params, node, disk, (from, mut message), cx| {
-                if let Some(context) = query_context(&mut message) {
+            mutation: Mutation::Alter(|message| {
+                if let Some(context) = query_context(message) {
                     context.sampled = false;
                 }
-                params.on_message(node, disk, from, message, cx);
             }),
         },
         Bug {
             property: "answered",
             what: "A client has no timeout.",
             scenario: "pattern tracing\nat 1s crash g0\nat 2s restart g0\nuntil 10s",
-            mutation: Mutation::Timer(|params, node, disk, timer, cx| {
-                if timer != Timer::Request {
-                    params.on_timer(node, disk, timer, cx);
-                }
-            }),
+            mutation: Mutation::DiscardTimer(|timer| timer == Timer::Request),
         },
         Bug {
             property: "requests-succeed",

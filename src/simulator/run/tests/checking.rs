@@ -149,11 +149,8 @@ fn awaited(_: &Echo, cluster: &Cluster<Echo>, number: u32) -> String {
 }
 
 /// The client does not notice the response to its fifth request.
-const FORGETFUL: Mutation<Echo> = Mutation::Message(|it, node, disk, (from, message), cx| {
-    if !matches!(message, Message::Response(5)) {
-        it.on_message(node, disk, from, message, cx);
-    }
-});
+const FORGETFUL: Mutation<Echo> =
+    Mutation::Discard(|message| matches!(message, Message::Response(5)));
 
 fn setup(actions: &[(u64, Action)]) -> Setup {
     let timed =

@@ -46,8 +46,6 @@ pub enum Slot<'a> {
     Range(&'a mut (Duration, Duration)),
     /// A share.
     Share(&'a mut Ppm),
-    /// A word, by its index.
-    Choice(&'a mut u8),
     /// A word, as a variant of an enum.
     Word(&'a mut dyn Choice),
 }
@@ -63,13 +61,12 @@ pub trait Choice {
 impl Slot<'_> {
     /// Reads the value of a parameter of this kind.
     pub fn get(self, kind: ParamKind) -> Value {
-        match (self, kind) {
-            (Slot::Choice(index), kind) => word(*index, kind),
-            (Slot::Word(choice), kind) => word(choice.place(), kind),
-            (Slot::Count(count), _) => Value::Count((*count).into()),
-            (Slot::Span(span), _) => Value::Span(*span),
-            (Slot::Range(range), _) => Value::Range(range.0, range.1),
-            (Slot::Share(share), _) => Value::Share(*share),
+        match self {
+            Slot::Word(choice) => word(choice.place(), kind),
+            Slot::Count(count) => Value::Count((*count).into()),
+            Slot::Span(span) => Value::Span(*span),
+            Slot::Range(range) => Value::Range(range.0, range.1),
+            Slot::Share(share) => Value::Share(*share),
         }
     }
 
@@ -80,11 +77,12 @@ impl Slot<'_> {
             (Slot::Span(span), Value::Span(value)) => *span = value,
             (Slot::Range(range), Value::Range(low, high)) => *range = (low, high),
             (Slot::Share(share), Value::Share(value)) => *share = value,
-            (Slot::Choice(index), Value::Choice(word)) => *index = index_of(word, kind),
             (Slot::Word(choice), Value::Choice(word)) => choice.choose(index_of(word, kind)),
             // The parser never returns values of another kind.
-            (Slot::Count(_) | Slot::Span(_) | Slot::Range(_), _) => {}
-            (Slot::Share(_) | Slot::Choice(_) | Slot::Word(_), _) => {}
+            (
+                Slot::Count(_) | Slot::Span(_) | Slot::Range(_) | Slot::Share(_) | Slot::Word(_),
+                _,
+            ) => {}
         }
     }
 }

@@ -149,18 +149,6 @@ pub struct TableView {
     pub length: u32,
 }
 
-impl TableView {
-    /// A table, by its most important rows and the number of all.
-    pub fn new(
-        name: &'static str,
-        columns: &'static [&'static str],
-        rows: impl IntoIterator<Item = Row>,
-        length: usize,
-    ) -> TableView {
-        TableView { name, columns, rows: collect(rows), length: length as u32 }
-    }
-}
-
 /// A row of a table.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Row {

@@ -83,11 +83,9 @@ impl Clogs {
         self.held.push((slot, from, to));
     }
 
-    /// Removes a message from the held ones; false if it was not held.
-    pub fn forget(&mut self, slot: u32) -> bool {
-        let count = self.held.len();
+    /// Removes a message from the held ones.
+    pub fn forget(&mut self, slot: u32) {
         self.held.retain(|(held, ..)| *held != slot);
-        self.held.len() < count
     }
 
     /// Removes the messages that no clog holds any more, and returns their slots in the order of their

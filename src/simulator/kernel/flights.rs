@@ -125,9 +125,9 @@ impl Flights {
         Some(number)
     }
 
-    /// The slot of a message.
-    pub fn find(&self, id: MessageId) -> Option<u32> {
-        self.iter().find(|(_, it)| it.flight.id == id).map(|(slot, _)| slot)
+    /// A message with its slot.
+    pub fn find(&self, id: MessageId) -> Option<(u32, InFlight)> {
+        self.iter().find(|(_, it)| it.flight.id == id).map(|(slot, it)| (slot, *it))
     }
 }
 

@@ -369,8 +369,7 @@ impl Sim for Run {
     }
 
     fn message(&self, id: MessageId) -> Option<MessageView> {
-        let flights = &self.here.world.flights;
-        let flight = flights.get(flights.find(id)?)?;
+        let (_, flight) = self.here.world.flights.find(id)?;
         Some(self.here.protocol.describe(flight.parcel))
     }
 

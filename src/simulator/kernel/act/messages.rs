@@ -13,7 +13,7 @@ const GONE: &str = "has no such message in flight";
 
 impl World {
     pub(crate) fn drop_message(&mut self, env: &mut Env, acted: RecordId, id: MessageId) {
-        let Some(slot) = self.flights.find(id) else {
+        let Some((slot, _)) = self.flights.find(id) else {
             return self.miss(&mut env.scribe, id.from, acted, GONE);
         };
         self.clogs.forget(slot);
@@ -29,10 +29,7 @@ impl World {
         id: MessageId,
         span: Duration,
     ) {
-        let slot = self.flights.find(id);
-        let Some((slot, flight)) =
-            slot.and_then(|slot| Some((slot, &self.flights.get(slot)?.flight)))
-        else {
+        let Some((slot, InFlight { flight, .. })) = self.flights.find(id) else {
             return self.miss(&mut env.scribe, id.from, acted, GONE);
         };
         // A held message has already arrived, and arrives again later.
@@ -80,12 +77,9 @@ impl World {
     }
 
     pub(crate) fn duplicate_message(&mut self, env: &mut Env, acted: RecordId, id: MessageId) {
-        let slot = self.flights.find(id);
-        let Some(InFlight { flight, parcel, .. }) = slot.and_then(|slot| self.flights.get(slot))
-        else {
+        let Some((_, InFlight { flight, parcel, .. })) = self.flights.find(id) else {
             return self.miss(&mut env.scribe, id.from, acted, GONE);
         };
-        let (kind, parcel, whole) = (flight.kind, *parcel, flight.due.since(flight.sent));
         let Some(copy) = self.flights.copy(id) else {
             return self.miss(
                 &mut env.scribe,
@@ -94,17 +88,14 @@ impl World {
                 "has duplicated that message too often",
             );
         };
-        let due = self.links.line_up(id.from, id.to, self.now + whole);
+        let due = self.links.line_up(id.from, id.to, self.now + flight.due.since(flight.sent));
         let id = MessageId { copy, ..id };
-        let launch = Launch { id, kind, due, lost: false, copies: copy, parcel };
+        let launch = Launch { id, kind: flight.kind, due, lost: false, copies: copy, parcel };
         self.launch_copy(env, acted, launch);
     }
 
     pub(crate) fn deliver_message(&mut self, env: &mut Env, acted: RecordId, id: MessageId) {
-        let slot = self.flights.find(id);
-        let Some((slot, flight)) =
-            slot.and_then(|slot| Some((slot, &self.flights.get(slot)?.flight)))
-        else {
+        let Some((slot, InFlight { flight, .. })) = self.flights.find(id) else {
             return self.miss(&mut env.scribe, id.from, acted, GONE);
         };
         let sent = flight.record;

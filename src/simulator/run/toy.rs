@@ -11,25 +11,32 @@ use kernel::ids::{NodeId, OpId, RecordId, SpanId};
 use kernel::time::{Duration, Time};
 use kernel::verdicts::CheckFailure;
 use pattern::declare::{
-    Check, Cluster, Diagram, Edge, Glyph, Info, InputSpec, MessageKind, Metric, Param, ParamSpec,
-    Property, Role, Safeguard, SafeguardInfo, State, TimerKind, Tone,
+    Check, Cluster, Glyph, Info, InputSpec, MessageKind, Metric, ParamSpec, Property, Role,
+    Safeguard, Tone,
 };
-use pattern::value::{ParamKind, Slot};
+use pattern::macros::{params, states, timers};
 use pattern::view::{Field, MessageView, NodeView};
 use pattern::{Cx, HasKind, Pattern};
 
-/// The pattern.
-#[derive(Clone, Debug)]
-pub struct Toy {
-    /// The number of nodes.
-    pub nodes: u16,
-    /// Whether being `bold` violates a property.
-    pub modest: bool,
+params! {
+    /// The pattern.
+    pub struct Toy {
+        /// How many there are.
+        nodes: u16 = 4, "Nodes", in 2..=9;
+    }
+    safeguards {
+        /// Without it a bold node breaks the peace.
+        modest = "modesty", "Modesty", breaks "peace";
+    }
 }
 
-impl Default for Toy {
-    fn default() -> Toy {
-        Toy { nodes: 4, modest: true }
+states! {
+    enum State {
+        Shy: Quiet at (20, 50);
+        Bold: Leading at (80, 50);
+    }
+    moves {
+        Shy -> Bold: "told to";
     }
 }
 
@@ -62,13 +69,14 @@ pub enum Msg {
     Thanks,
 }
 
-/// A timer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Timer {
-    /// Greet the neighbour.
-    Greet,
-    /// Restarted by each greeting, so it only expires if there are none.
-    Silence,
+timers! {
+    /// A timer.
+    pub enum Timer {
+        /// Greet the neighbour.
+        Greet = "greeting due";
+        /// Restarted by each greeting, so it only expires if there are none.
+        Silence = "silence", ring;
+    }
 }
 
 /// An input.
@@ -87,70 +95,27 @@ static INFO: Info = Info {
     name: "Toy",
     family: "Tests",
     summary: "Nodes that greet each other.",
-    doc: "",
     trial: "pattern toy",
     miniature: "pattern toy",
     tolerates: &[],
-    roles: &[Role {
-        diagram: Diagram {
-            states: &[
-                State { name: "Shy", tone: Tone::Quiet, place: (20, 50) },
-                State { name: "Bold", tone: Tone::Leading, place: (80, 50) },
-            ],
-            edges: &[Edge { from: 0, to: 1, label: "told to" }],
-        },
-        ..Role::NODE
-    }],
+    roles: &[Role { diagram: State::DIAGRAM, ..Role::NODE }],
     messages: &[
         MessageKind { name: "Greeting", glyph: Glyph::Dot, tone: Tone::Quiet, help: "" },
         MessageKind { name: "Thanks", glyph: Glyph::Ring, tone: Tone::Good, help: "" },
     ],
-    timers: &[
-        TimerKind { name: "greeting due", ring: false },
-        TimerKind { name: "silence", ring: true },
-    ],
+    timers: Timer::ALL,
     metrics: &[Metric { name: "greetings heard", unit: "" }],
     ..Info::EMPTY
 };
 
 impl Pattern for Toy {
     const INFO: &'static Info = &INFO;
-    const PARAMS: &'static [ParamSpec<Toy>] = &[ParamSpec {
-        about: Param {
-            key: "nodes",
-            label: "Nodes",
-            help: "How many there are.",
-            kind: ParamKind::Count(2, 9),
-        },
-        field: |toy| Slot::Count(&mut toy.nodes),
-    }];
-    const SAFEGUARDS: &'static [Safeguard<Toy>] = &[Safeguard {
-        about: SafeguardInfo {
-            id: "modesty",
-            name: "Modesty",
-            lesson: "Without it a bold node breaks the peace.",
-            breaks: "peace",
-        },
-        field: |toy| &mut toy.modest,
-    }];
+    const PARAMS: &'static [ParamSpec<Toy>] = Toy::PARAMS;
+    const SAFEGUARDS: &'static [Safeguard<Toy>] = Toy::SAFEGUARDS;
     const PROPERTIES: &'static [Property<Toy>] = &[
+        Property { heading: heading("peace", "No node is bold"), until: None, check: PEACE },
         Property {
-            heading: PropertyInfo {
-                id: "peace",
-                name: "No node is bold",
-                source: "none",
-                limit: None,
-            },
-            until: None,
-            check: PEACE,
-        },
-        Property {
-            heading: PropertyInfo {
-                id: "greeted",
-                name: "Everybody is greeted",
-                source: "none",
-                limit: None,
-            },
+            heading: heading("greeted", "Everybody is greeted"),
             until: None,
             check: Check::Eventually {
                 happened: |_, _, cluster| waiting(cluster) == 0,
@@ -160,10 +125,8 @@ impl Pattern for Toy {
         },
         Property {
             heading: PropertyInfo {
-                id: "growth",
-                name: "Nobody is told a smaller count than before",
-                source: "none",
                 limit: Some("a crash loses the count"),
+                ..heading("growth", "Nobody is told a smaller count than before")
             },
             until: None,
             check: Check::History(|| Box::new(Growth::default())),
@@ -286,13 +249,8 @@ impl HasKind for Msg {
     }
 }
 
-impl HasKind for Timer {
-    fn kind(&self) -> u8 {
-        match *self {
-            Timer::Greet => 0,
-            Timer::Silence => 1,
-        }
-    }
+const fn heading(id: &'static str, name: &'static str) -> PropertyInfo {
+    PropertyInfo { id, name, source: "none", limit: None }
 }
 
 const PEACE: Check<Toy> = Check::Always(|toy, _, cluster: &Cluster<Toy>, id| {

@@ -22,13 +22,22 @@ use kernel::span::SpanStatus;
 use kernel::time::{Duration, Time};
 
 const N: [NodeId; 4] = [NodeId(0), NodeId(1), NodeId(2), NodeId(3)];
+const GREETING_DUE: EventKind = EventKind::Expired { kind: 0 };
+const SILENCE: EventKind = EventKind::Expired { kind: 1 };
 
-fn at(millis: u64, action: Action) -> Timed {
+pub(crate) fn at(millis: u64, action: Action) -> Timed {
     Timed { at: Time(millis * 1_000), action }
 }
 
 fn setup(seed: u64, actions: Vec<Timed>) -> Setup {
     Setup { seed: Seed(seed), actions, ..Setup::default() }
+}
+
+/// Messages with a constant latency, so that their arrival is predictable.
+fn even(seed: u64, actions: Vec<Timed>) -> Setup {
+    let network =
+        LinkSettings { latency: Latency::Fixed(Duration::millis(20)), ..LinkSettings::default() };
+    Setup { network, ..setup(seed, actions) }
 }
 
 fn run(setup: &Setup) -> Run {
@@ -39,6 +48,24 @@ fn run_to(setup: &Setup, millis: u64) -> Run {
     let mut run = run(setup);
     run.seek(Time(millis * 1_000)).expect("the run is short");
     run
+}
+
+/// The first message of a run, and when it is sent.
+fn first_sent(setup: &Setup) -> (MessageId, Time) {
+    let run = run_to(setup, 100);
+    let sent = run.records().iter().find(|it| matches!(it.what, EventKind::Sent { .. })).unwrap();
+    (sent.message().unwrap(), sent.at)
+}
+
+/// When a node has had this event.
+fn times(run: &Run, node: NodeId, what: EventKind) -> Vec<Time> {
+    let records = run.records().iter().filter(|it| it.node == node && it.what == what);
+    records.map(|it| it.at).collect()
+}
+
+fn field(run: &Run, node: NodeId, name: &str) -> Option<String> {
+    let view = &run.frame().nodes[node.index()].view;
+    view.fields.iter().find(|field| field.name == name).map(|field| field.value.clone())
 }
 
 /// A run with several kinds of events, on a lossy network.
@@ -203,18 +230,13 @@ fn lines_are_the_same_whichever_way_they_are_asked_for() {
 #[test]
 fn dropping_one_message_leaves_unrelated_delays_as_they_were() {
     // Nobody answers to thanks, so losing one changes nothing else.
-    let calm = Setup { network: LinkSettings::default(), ..setup(6, Vec::new()) };
     let dropped = MessageId { from: N[1], to: N[0], nth: 2, copy: 0 };
-    let base = run_to(&calm, 600);
+    let base = run_to(&setup(6, Vec::new()), 600);
     let sent = base.records().iter().find(|record| {
         record.message() == Some(dropped) && matches!(record.what, EventKind::Sent { .. })
     });
     let moment = sent.expect("the message is sent").at;
-    let with_drop = Setup {
-        actions: vec![Timed { at: moment, action: Action::Drop(dropped) }],
-        ..calm.clone()
-    };
-    let other = run_to(&with_drop, 600);
+    let other = run_to(&setup(6, vec![Timed { at: moment, action: Action::Drop(dropped) }]), 600);
     let facts = |run: &Run| -> Vec<(Time, NodeId, EventKind)> {
         let about = |record: &&Record| {
             !matches!(record.what, EventKind::Acted(_)) && record.message() != Some(dropped)
@@ -227,11 +249,7 @@ fn dropping_one_message_leaves_unrelated_delays_as_they_were() {
 
 #[test]
 fn crashing_one_node_leaves_the_other_nodes_timers_as_they_were() {
-    let expiries = |run: &Run, node: NodeId| -> Vec<Time> {
-        let greets =
-            |record: &&Record| record.node == node && record.what == EventKind::Expired { kind: 0 };
-        run.records().iter().filter(greets).map(|record| record.at).collect()
-    };
+    let expiries = |run: &Run, node| times(run, node, GREETING_DUE);
     let base = run_to(&setup(7, Vec::new()), 600);
     let crashed = run_to(&setup(7, vec![at(123, Action::Crash(vec![N[2]]))]), 600);
     for node in [N[0], N[1], N[3]] {
@@ -291,16 +309,10 @@ fn changing_the_past_forgets_the_work_that_it_undoes() {
 
 #[test]
 fn a_message_is_lost_exactly_when_its_link_is_cut_at_half_way() {
-    let fixed =
-        LinkSettings { latency: Latency::Fixed(Duration::millis(20)), ..Default::default() };
-    let base = Setup { network: fixed, ..setup(9, Vec::new()) };
-    let first = |run: &Run| {
-        *run.records().iter().find(|it| matches!(it.what, EventKind::Sent { .. })).unwrap()
-    };
-    let sent = first(&run_to(&base, 100));
-    let id = sent.message().unwrap();
+    let base = even(9, Vec::new());
+    let (id, sent) = first_sent(&base);
     let lost_between = |cut: u64, heal: u64| {
-        let moment = |millis: u64| sent.at + Duration::millis(millis);
+        let moment = |millis: u64| sent + Duration::millis(millis);
         let groups = vec![vec![id.from], vec![id.to]];
         let actions = vec![
             Timed { at: moment(cut), action: Action::Partition(groups) },
@@ -312,7 +324,7 @@ fn a_message_is_lost_exactly_when_its_link_is_cut_at_half_way() {
             .iter()
             .find(|it| it.message() == Some(id) && !matches!(it.what, EventKind::Sent { .. }));
         let end = *end.unwrap();
-        (end.at.since(sent.at), matches!(end.what, EventKind::Delivered { .. }))
+        (end.at.since(sent), matches!(end.what, EventKind::Delivered { .. }))
     };
     assert_eq!(lost_between(5, 15), (Duration::millis(10), false));
     assert_eq!(lost_between(2, 9), (Duration::millis(20), true));
@@ -322,13 +334,12 @@ fn a_message_is_lost_exactly_when_its_link_is_cut_at_half_way() {
 #[test]
 fn a_delayed_message_arrives_that_much_later() {
     let base = run_to(&setup(10, Vec::new()), 100);
-    let sent = *base.records().iter().find(|it| matches!(it.what, EventKind::Sent { .. })).unwrap();
-    let id = sent.message().unwrap();
+    let (id, sent) = first_sent(&setup(10, Vec::new()));
     let arrival = |run: &Run| {
         let mut about = run.records().iter().filter(|it| it.message() == Some(id));
         about.find(|it| matches!(it.what, EventKind::Delivered { .. })).unwrap().at
     };
-    let delay = Timed { at: sent.at, action: Action::Delay(id, Duration::millis(30)) };
+    let delay = Timed { at: sent, action: Action::Delay(id, Duration::millis(30)) };
     let late = run_to(&setup(10, vec![delay]), 200);
     assert_eq!(arrival(&late), arrival(&base) + Duration::millis(30));
 }
@@ -357,19 +368,18 @@ fn a_paused_node_catches_up_when_it_goes_on() {
 fn a_crash_loses_the_node_and_keeps_the_disk() {
     let actions = vec![at(100, Action::Crash(vec![N[1]])), at(200, Action::Restart(vec![N[1]]))];
     let setup = setup(12, actions);
-    let field = |run: &Run, name: &str| {
-        let view = &run.frame().nodes[1].view;
-        view.fields.iter().find(|field| field.name == name).map(|field| field.value.clone())
-    };
     let down = run_to(&setup, 150);
     assert_eq!(down.frame().nodes[1].status, Status::Down);
-    assert_eq!((field(&down, "boots"), field(&down, "greeted")), (Some("1".into()), None));
+    assert_eq!(
+        (field(&down, N[1], "boots"), field(&down, N[1], "greeted")),
+        (Some("1".into()), None)
+    );
     assert!(down.records().iter().any(|it| {
         it.node == N[1] && matches!(it.what, EventKind::Lost { why: Loss::Down, .. })
     }));
     let up = run_to(&setup, 200);
-    assert_eq!(field(&up, "boots"), Some("2".into()));
-    assert_eq!(field(&up, "greeted"), Some("0".into()));
+    assert_eq!(field(&up, N[1], "boots"), Some("2".into()));
+    assert_eq!(field(&up, N[1], "greeted"), Some("0".into()));
 }
 
 #[test]
@@ -386,13 +396,7 @@ fn a_timer_that_is_set_again_expires_once_and_on_time() {
         .rfind(|it| matches!(it.what, EventKind::Delivered { kind: 0, .. }))
         .expect("it was greeted")
         .at;
-    let silences: Vec<Time> = run
-        .records()
-        .iter()
-        .filter(|it| it.node == N[1] && it.what == EventKind::Expired { kind: 1 })
-        .map(|it| it.at)
-        .collect();
-    assert_eq!(silences, [last + Duration::millis(200)]);
+    assert_eq!(times(&run, N[1], SILENCE), [last + Duration::millis(200)]);
 }
 
 #[test]
@@ -489,8 +493,7 @@ fn an_undeclared_move_is_a_violation() {
     };
     assert_eq!(breach.why, "n2 went from Bold to Shy, which its diagram does not have");
     // A crash makes it shy again too, but booting is not a transition.
-    let mut crashed = run(&setup(17, vec![bold.clone(), at(150, Action::Crash(vec![N[2]]))]));
-    crashed.seek(Time(160_000)).unwrap();
+    let crashed = run_to(&setup(17, vec![bold.clone(), at(150, Action::Crash(vec![N[2]]))]), 160);
     assert_eq!(crashed.frame().properties.len(), 3);
 }
 

@@ -5,8 +5,7 @@ use super::*;
 #[test]
 fn another_future_has_the_same_past_and_other_random_numbers() {
     let (now, end) = (Time(300_000), Time(900_000));
-    let start = || Run::start(Toy::default(), &eventful(1)).expect("in order");
-    let mut run = start();
+    let mut run = run(&eventful(1));
     // What the run has computed ahead is no part of its futures.
     run.seek(end).expect("short");
     let whole = run.digest();

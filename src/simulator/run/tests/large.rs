@@ -9,7 +9,7 @@ use kernel::geography::Geography;
 use kernel::limits::{FORGOTTEN_MAX, WINDOW};
 use pattern::declare::{Check, Cluster, Info, InputSpec, ParamSpec, Property, Safeguard};
 use pattern::statistics::Statistics;
-use pattern::view::{MessageView, NodeView};
+use pattern::view::NodeView;
 use pattern::{Cx, Pattern};
 
 /// Two distant nodes that pass a message back and forth, and keep so many bytes each time.
@@ -97,8 +97,6 @@ impl Pattern for Rally {
 
     fn on_timer(&self, _: &mut (), _: &mut u64, _: Timer, _: &mut Cx<Rally>) {}
 
-    fn on_input(&self, _: &mut (), _: &mut u64, _: &(), _: &mut Cx<Rally>) {}
-
     fn state(&self, _: &()) -> u8 {
         0
     }
@@ -106,17 +104,11 @@ impl Pattern for Rally {
     fn view(&self, _: &(), _: &u64) -> NodeView {
         NodeView::default()
     }
-
-    fn describe(&self, _: &Self::Msg) -> MessageView {
-        MessageView::default()
-    }
 }
 
 /// A run in which a message takes 100 ms.
 fn rally(bytes: u64, actions: Vec<Timed>) -> Run {
-    let network =
-        LinkSettings { latency: Latency::Fixed(Duration::millis(20)), ..Default::default() };
-    Run::start(Rally(bytes), &Setup { network, ..setup(1, actions) }).unwrap()
+    Run::start(Rally(bytes), &even(1, actions)).unwrap()
 }
 
 #[test]

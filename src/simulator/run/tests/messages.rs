@@ -4,13 +4,6 @@
 use super::*;
 use kernel::action::Order;
 
-/// Messages with a constant latency, so that their arrival is predictable.
-fn even(seed: u64, actions: Vec<Timed>) -> Setup {
-    let network =
-        LinkSettings { latency: Latency::Fixed(Duration::millis(20)), ..LinkSettings::default() };
-    Setup { network, ..setup(seed, actions) }
-}
-
 /// Messages with a latency so long that several are in flight: greetings are 30 to 50 ms apart.
 fn crowded(seed: u64, order: Order) -> Setup {
     let latency = Latency::Fixed(Duration::millis(100));
@@ -42,10 +35,6 @@ fn acted(at: Time, action: Action) -> Timed {
     Timed { at, action }
 }
 
-fn notes(run: &Run) -> Vec<&str> {
-    run.notes().iter().map(String::as_str).collect()
-}
-
 #[test]
 fn a_copy_sets_out_now_and_takes_as_long_as_the_original() {
     let base = even(50, Vec::new());
@@ -63,7 +52,7 @@ fn a_copy_sets_out_now_and_takes_as_long_as_the_original() {
         deliveries(&run, id),
         [(arrival, 0), (second, 1), (second + Duration::millis(4), 2)]
     );
-    assert_eq!(notes(&run), ["has no such message in flight"]);
+    assert_eq!(run.notes(), ["has no such message in flight"]);
     assert_eq!(deliveries(&run_to(&base, 100), id), [(arrival, 0)]);
 }
 
@@ -104,7 +93,7 @@ fn an_early_delivery_happens_once_at_that_time() {
     assert_eq!(deliveries(&down, id), []);
     // Only messages in flight can be delivered.
     let late = acted(sent + Duration::millis(20), Action::Deliver(id));
-    assert_eq!(notes(&doomed(vec![late])), ["has no such message in flight"]);
+    assert_eq!(doomed(vec![late]).notes(), ["has no such message in flight"]);
 }
 
 /// The numbers of the messages from n0 to n1, in the order in which they were received.
@@ -165,7 +154,7 @@ fn an_early_delivery_keeps_the_order_of_a_fifo_link() {
         let actions = vec![acted(sent + Duration::millis(95), Action::Deliver(next))];
         let run = run_to(&Setup { actions, ..base }, 300);
         let by_hand = deliveries(&run, next)[0].0 == sent + Duration::millis(95);
-        (by_hand, notes(&run).len())
+        (by_hand, run.notes().len())
     };
     assert_eq!(with(Order::Any), (true, 0));
     assert_eq!(with(Order::Fifo), (false, 1));
@@ -219,7 +208,7 @@ fn held_messages_can_still_be_dropped_delivered_delayed_and_doubled() {
             acted(moment(60), Action::Heal(Vec::new())),
         ];
         let run = run_to(&Setup { actions, ..base.clone() }, 200);
-        assert!(notes(&run).is_empty());
+        assert!(run.notes().is_empty());
         let since = |(at, copy): (Time, u8)| (at.since(sent).0 / 1_000, copy);
         deliveries(&run, id).into_iter().map(since).collect::<Vec<_>>()
     };
@@ -241,7 +230,7 @@ fn clogging_twice_says_so() {
         at(30, Action::Clog(vec![N[0]])),
     ];
     let run = run_to(&setup(58, actions), 40);
-    assert_eq!(notes(&run), ["has no messages held", "already has its messages held"]);
+    assert_eq!(run.notes(), ["has no messages held", "already has its messages held"]);
 }
 
 #[test]

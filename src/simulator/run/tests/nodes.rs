@@ -13,15 +13,6 @@ fn handled(run: &Run, node: NodeId) -> Vec<(Time, EventKind)> {
     run.records().iter().filter(handles).map(|it| (it.at, it.what)).collect()
 }
 
-fn notes(run: &Run) -> Vec<&str> {
-    run.notes().iter().map(String::as_str).collect()
-}
-
-fn field(run: &Run, node: NodeId, name: &str) -> Option<String> {
-    let view = &run.frame().nodes[node.index()].view;
-    view.fields.iter().find(|field| field.name == name).map(|field| field.value.clone())
-}
-
 fn after(list: Vec<(Time, EventKind)>, millis: u64) -> Vec<(Time, EventKind)> {
     list.into_iter().filter(|(at, _)| *at > Time(millis * 1_000)).collect()
 }
@@ -39,11 +30,7 @@ fn a_slow_node_takes_its_time_for_every_event_in_the_order_they_came() {
     assert_eq!(kinds(&late)[..4], kinds(&prompt)[..4]);
     assert!(late.len() < prompt.len());
     // Its neighbour is not affected: n3 greets n0 as before.
-    let greets = |run: &Run| {
-        let of = |(_, what): &(Time, EventKind)| *what == EventKind::Expired { kind: 0 };
-        handled(run, N[3]).into_iter().filter(of).collect::<Vec<_>>()
-    };
-    assert_eq!(greets(&base), greets(&slow));
+    assert_eq!(greetings(&base, N[3]), greetings(&slow, N[3]));
     let frame = slow.frame();
     assert_eq!((frame.nodes[1].slow, frame.nodes[0].slow), (by, Duration::ZERO));
     assert!(frame.nodes[1].waiting > 0);
@@ -88,7 +75,7 @@ fn what_changes_nothing_about_slowness_says_so() {
         at(50, Action::Slow(vec![N[1]], by)),
     ];
     let run = run_to(&setup(33, actions), 60);
-    assert_eq!(notes(&run), ["is not slow", "is already that slow", "is down"]);
+    assert_eq!(run.notes(), ["is not slow", "is already that slow", "is down"]);
 }
 
 #[test]
@@ -112,11 +99,7 @@ fn a_wiped_node_crashes_and_comes_back_without_its_disk() {
 
 #[test]
 fn a_fired_timer_expires_once() {
-    const SILENCE: EventKind = EventKind::Expired { kind: 1 };
-    let silences = |run: &Run, node: NodeId| {
-        let of = |(_, what): &(Time, EventKind)| *what == SILENCE;
-        handled(run, node).into_iter().filter(of).map(|(at, _)| at).collect::<Vec<Time>>()
-    };
+    let silences = |run: &Run, node| times(run, node, SILENCE);
     let fired = setup(35, vec![at(100, Action::Fire(N[1], "silence"))]);
     let run = run_to(&fired, 600);
     assert_eq!(silences(&run, N[1]), [Time(100_000)]);
@@ -126,7 +109,10 @@ fn a_fired_timer_expires_once() {
     assert!(matches!(run.records()[expiry.cause.index()].what, EventKind::Acted(0)));
     // Firing the timer twice sets it only once again.
     let twice = [fired.actions.clone(), fired.actions.clone()].concat();
-    assert_eq!(notes(&run_to(&setup(35, twice), 101)), [notes(&run)[0], "has no such timer set"]);
+    assert_eq!(
+        run_to(&setup(35, twice), 101).notes(),
+        [run.notes()[0].as_str(), "has no such timer set"]
+    );
 }
 
 #[test]
@@ -135,7 +121,7 @@ fn a_timer_fired_at_a_node_that_is_not_prompt_waits() {
     let expiry = |run: &Run| {
         let caused = |it: &&Record| {
             let cause = run.records().get(it.cause.index());
-            it.what == EventKind::Expired { kind: 0 }
+            it.what == GREETING_DUE
                 && cause.is_some_and(|cause| matches!(cause.what, EventKind::Acted(_)))
         };
         run.records().iter().find(caused).map(|it| it.at)
@@ -147,7 +133,7 @@ fn a_timer_fired_at_a_node_that_is_not_prompt_waits() {
     let slow = vec![at(100, Action::Slow(vec![N[1]], Duration::millis(7))), fire(100)];
     assert_eq!(expiry(&run_to(&setup(36, slow), 400)), Some(Time(107_000)));
     let down = vec![at(100, Action::Crash(vec![N[1]])), fire(101)];
-    assert_eq!(notes(&run_to(&setup(36, down), 150)), ["has no such timer set"]);
+    assert_eq!(run_to(&setup(36, down), 150).notes(), ["has no such timer set"]);
     let unknown = setup(36, vec![at(100, Action::Fire(N[1], "lease"))]);
     let error = Run::start(Toy::default(), &unknown).map(|_| ()).unwrap_err();
     assert_eq!(error, "there is no timer “lease” in toy");
@@ -159,8 +145,7 @@ fn clock(node: NodeId, offset: Option<i64>, drift: Option<i32>) -> Action {
 
 /// When the greetings of a node were due.
 fn greetings(run: &Run, node: NodeId) -> Vec<Time> {
-    let of = |(_, what): &(Time, EventKind)| *what == EventKind::Expired { kind: 0 };
-    handled(run, node).into_iter().filter(of).map(|(at, _)| at).collect()
+    times(run, node, GREETING_DUE)
 }
 
 #[test]

@@ -29,8 +29,7 @@ fn changed(base: &Latencies, other: &Latencies) -> Vec<MessageId> {
 
 /// The lengths of a node's timers for greetings, in order.
 fn intervals(run: &Run, node: NodeId) -> Vec<Duration> {
-    let expiry = |it: &&Record| it.node == node && it.what == EventKind::Expired { kind: 0 };
-    let at: Vec<Time> = run.records().iter().filter(expiry).map(|it| it.at).collect();
+    let at = times(run, node, GREETING_DUE);
     at.windows(2).map(|pair| pair[1].since(pair[0])).collect()
 }
 

@@ -3,16 +3,13 @@
 use super::*;
 use crate::Run;
 use crate::entry::Setup;
+use crate::tests::at;
 use crate::toy::Toy;
-use kernel::action::{Action, LinkSettings, Ppm, Timed};
+use kernel::action::{Action, LinkSettings, Ppm};
 use kernel::ids::Seed;
 
 const N0: NodeId = NodeId(0);
 const END: Time = Time(900_000);
-
-fn at(millis: u64, action: Action) -> Timed {
-    Timed { at: Time(millis * 1_000), action }
-}
 
 /// A node that becomes bold, asks, crashes and restarts, with lost and duplicated messages.
 fn setup() -> Setup {

@@ -15,7 +15,7 @@ use kernel::time::Time;
 use pattern::diagnostic::Message;
 use pattern::language::Language;
 use pattern::value::Value;
-use run::entry::{Entry, ParamInfo, Setup};
+use run::entry::{Entry, ParamInfo};
 use run::syntax;
 use run::syntax::{Groups, SyntaxError, Token, Tokens};
 
@@ -301,22 +301,14 @@ fn inherited(entry: &'static Entry, trunk: Option<&Scenario>, version: u32) -> S
     let mut scenario = Scenario::new(entry);
     scenario.setup.network = versions::network(entry, version);
     if let Some(trunk) = trunk {
-        let same = entry.info.id == trunk.pattern.info.id;
-        if same {
+        scenario.setup.network = versions::inherited_network(trunk, entry, version);
+        scenario.setup.seed = trunk.setup.seed;
+        if entry.info.id == trunk.pattern.info.id {
             scenario.given_names = trunk.given_names.clone();
+            scenario.setup.params = trunk.setup.params.clone();
+            scenario.setup.statements = trunk.setup.statements.clone();
+            scenario.setup.without = trunk.setup.without.clone();
         }
-        scenario.setup = Setup {
-            params: if same { trunk.setup.params.clone() } else { Vec::new() },
-            statements: if same {
-                trunk.setup.statements.clone()
-            } else {
-                scenario.setup.statements
-            },
-            without: if same { trunk.setup.without.clone() } else { Vec::new() },
-            network: versions::inherited_network(trunk, entry, version),
-            seed: trunk.setup.seed,
-            actions: Vec::new(),
-        };
     }
     scenario
 }

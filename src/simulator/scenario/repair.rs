@@ -13,7 +13,7 @@ use kernel::time::Duration;
 pub const CLOCK_RESET: ClockChange = ClockChange { offset: Some(Offset(0)), drift: Some(Drift(0)) };
 
 /// The faults that are active after some actions.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct ActiveFaults {
     /// The settings of links without settings of their own.
     network: LinkSettings,
@@ -40,20 +40,7 @@ pub struct ActiveFaults {
 impl ActiveFaults {
     /// No faults, in a network with these settings of links.
     pub fn none(network: LinkSettings) -> ActiveFaults {
-        let (down, paused, slow, clocks, clogged) = Default::default();
-        let (cut, shaped, ordered, partitioned) = Default::default();
-        ActiveFaults {
-            network,
-            down,
-            paused,
-            cut,
-            shaped,
-            ordered,
-            partitioned,
-            slow,
-            clocks,
-            clogged,
-        }
+        ActiveFaults { network, ..ActiveFaults::default() }
     }
 
     /// The faults that are active after these actions.

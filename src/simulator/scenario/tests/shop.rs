@@ -9,8 +9,8 @@ use pattern::declare::{
 };
 use pattern::diagnostic::Located;
 use pattern::language::{Diagnosis, Group, Language};
-use pattern::view::{MessageView, NodeView};
-use pattern::{Cx, HasKind, Pattern, Variant};
+use pattern::view::NodeView;
+use pattern::{Cx, Pattern, Variant};
 use run::entry::Entry;
 
 use crate::{Scenario, ScriptError};
@@ -138,15 +138,6 @@ impl Language for Services {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Never {}
-
-impl HasKind for Never {
-    fn kind(&self) -> u8 {
-        match *self {}
-    }
-}
-
 impl Pattern for Shop {
     const INFO: &'static Info = &INFO;
     const PARAMS: &'static [ParamSpec<Shop>] = &[];
@@ -159,8 +150,8 @@ impl Pattern for Shop {
 
     type Node = ();
     type Disk = ();
-    type Msg = Never;
-    type Timer = Never;
+    type Msg = ();
+    type Timer = ();
     type Input = ();
     type Audit = ();
 
@@ -180,11 +171,9 @@ impl Pattern for Shop {
 
     fn boot(&self, _: &mut (), _: &mut Cx<Shop>) {}
 
-    fn on_message(&self, _: &mut (), _: &mut (), _: NodeId, _: Never, _: &mut Cx<Shop>) {}
+    fn on_message(&self, _: &mut (), _: &mut (), _: NodeId, _: (), _: &mut Cx<Shop>) {}
 
-    fn on_timer(&self, _: &mut (), _: &mut (), _: Never, _: &mut Cx<Shop>) {}
-
-    fn on_input(&self, _: &mut (), _: &mut (), _: &(), _: &mut Cx<Shop>) {}
+    fn on_timer(&self, _: &mut (), _: &mut (), _: (), _: &mut Cx<Shop>) {}
 
     fn state(&self, _: &()) -> u8 {
         0
@@ -192,9 +181,5 @@ impl Pattern for Shop {
 
     fn view(&self, _: &(), _: &()) -> NodeView {
         NodeView::default()
-    }
-
-    fn describe(&self, _: &Never) -> MessageView {
-        MessageView::default()
     }
 }

@@ -18,7 +18,7 @@ impl World {
         self.bug = Some(reason);
     }
 
-    /// Records a broken invariant as a violation of the implicit property, unless that is violated already.
+    /// Records a broken invariant as a violation of the implicit property.
     #[cold]
     pub(super) fn record_bug(
         &mut self,
@@ -28,11 +28,8 @@ impl World {
         reason: &str,
     ) {
         self.bug = None;
-        let index = self.verdicts.diagrams();
-        if self.verdicts.breach(index).is_none() {
-            let why = recorder.plan.describe_bug(id, reason);
-            self.breach(recorder, id, cause, index, CheckFailure { why, blame: Vec::new() });
-        }
+        let why = recorder.plan.describe_bug(id, reason);
+        self.violate_implicit(recorder, id, cause, why);
     }
 
     /// A node has changed its state. This is a violation if its state diagram has no such
@@ -43,30 +40,24 @@ impl World {
         let from = std::mem::replace(&mut host.state, to);
         host.moved = Some((from, self.now));
         self.record(recorder, cause, id, EventKind::Moved { from, to }, NO_WORDS);
-        let index = self.verdicts.diagrams();
-        if self.verdicts.breach(index).is_none()
-            && let Some(reason) = recorder.plan.undeclared(id, from, to)
-        {
-            self.breach(
-                recorder,
-                id,
-                cause,
-                index,
-                CheckFailure { why: reason, blame: Vec::new() },
-            );
+        if let Some(why) = recorder.plan.undeclared(id, from, to) {
+            self.violate_implicit(recorder, id, cause, why);
         }
     }
 
-    /// The event of the record `cause` has violated a property, which concerns only its node.
-    pub fn breach(
+    /// The event of the record `cause` has violated the implicit property. Only the first violation is recorded.
+    fn violate_implicit(
         &mut self,
         recorder: &mut Recorder,
         id: NodeId,
         cause: RecordId,
-        index: usize,
-        failure: CheckFailure,
+        why: String,
     ) {
-        self.violate(recorder, id, cause, index, Violation::new(failure, Vec::new()));
+        let index = self.verdicts.diagrams();
+        if self.verdicts.breach(index).is_none() {
+            let violation = Violation::new(CheckFailure { why, blame: Vec::new() }, Vec::new());
+            self.violate(recorder, id, cause, index, violation);
+        }
     }
 
     /// The event of the record `cause` has violated a property. A violation without nodes concerns the

@@ -281,7 +281,7 @@ fn the_table_can_be_stopped_and_a_row_opens_beside_the_run() {
     let ends = |end: fn(&Pane) -> Time| Vec::from_iter(model.panes.iter().map(end));
     let runs = ends(|pane| pane.session.scenario().until);
     assert_ne!(runs[0], runs[1]);
-    assert_eq!(ends(|pane| pane.timeline.chart.scale.to), [runs[0].max(runs[1]); 2]);
+    assert_eq!(ends(|pane| pane.timeline.chart().scale.to), [runs[0].max(runs[1]); 2]);
 }
 
 #[test]

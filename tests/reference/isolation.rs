@@ -4,8 +4,8 @@
 use compare::measured::{ComparisonTable, TABLES};
 use run::Sim;
 use scenario::Scenario;
-use search::random::{Options, RandomSearch};
 
+use crate::assert_holds_under_faults;
 use crate::common::{pattern, run, scenario, seeds};
 
 const ANOMALIES: [&str; 10] =
@@ -73,15 +73,11 @@ fn the_anomalies_that_no_level_allows_occur_without_safeguards() {
 #[test]
 fn each_level_keeps_its_promises_under_contention_and_faults() {
     for (level, _) in HERMITAGE {
-        let base = scenario(&format!(
+        let lines = format!(
             "pattern isolation level={level} clients=6 think_time=10ms idle_timeout=500ms \
              request_timeout=100ms every=100ms\nuntil 5s"
-        ));
-        let search = RandomSearch::new(base, 0..seeds(60), Options::default());
-        for trial in search.expect("the options are valid") {
-            let found: Vec<_> = trial.found.iter().map(|it| (it.property, &it.why)).collect();
-            assert!(found.is_empty(), "{level}, seed {}: {found:?}", trial.seed);
-        }
+        );
+        assert_holds_under_faults(&lines, seeds(60));
     }
 }
 

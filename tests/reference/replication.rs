@@ -1,8 +1,8 @@
 //! Patterns of replication keep their properties under faults with every data type and every kind of quorum.
 //! `tests/catalogue` tests the default settings.
 
-use crate::common::{scenario, seeds};
-use search::random::{Options, RandomSearch};
+use crate::assert_holds_under_faults;
+use crate::common::seeds;
 
 #[test]
 fn other_settings_than_the_default_ones_hold_under_faults() {
@@ -15,11 +15,6 @@ fn other_settings_than_the_default_ones_hold_under_faults() {
         "quorum nodes=7 quorums=sloppy write_quorum=1 request_every=60ms",
         "quorum replicas=5 read_quorum=3 write_quorum=3 request_every=60ms",
     ] {
-        let base = scenario(&format!("pattern {settings}"));
-        let mut search = RandomSearch::new(base, 0..seeds(400), Options::default())
-            .expect("the options are valid");
-        if let Some(found) = search.find_map(|trial| trial.found.into_iter().next()) {
-            panic!("{}: {}\n{}", found.property, found.why, found.scenario);
-        }
+        assert_holds_under_faults(&format!("pattern {settings}"), seeds(400));
     }
 }

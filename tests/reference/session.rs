@@ -3,6 +3,7 @@
 //! incremental check of a run agrees with the check of a whole history.
 
 use crate::common::{finished, pattern, scenario, seeds, stories};
+use crate::{assert_holds_under_faults, random_search};
 use check::history::of_run;
 use check::session;
 use check::session::GUARANTEES;
@@ -15,7 +16,6 @@ use kernel::ids::{NodeId, OpId, RecordId, Seed};
 use proptest::prelude::*;
 use run::entry::Setup;
 use scenario::Scenario;
-use search::random::{Options, RandomSearch};
 use search::violation::{find_violations, violation_of};
 
 /// The stories, and the properties that each of them violates, with known limitations.
@@ -66,16 +66,10 @@ fn stories_end_as_they_say_under_any_seed() {
 #[test]
 fn no_mechanism_violates_its_guarantees_under_faults() {
     for mechanism in ["token", "cache", "sticky"] {
-        let base = scenario(&format!(
-            "faultline 1\npattern session mechanism={mechanism} clients=3 request_every=60ms\n\
-             until 10s"
-        ));
-        for trial in RandomSearch::new(base, 0..seeds(100), Options::default())
-            .expect("the options are valid")
-        {
-            let found: Vec<_> = trial.found.iter().map(|it| it.property).collect();
-            assert_eq!(found, [""; 0], "{mechanism}, seed {}", trial.seed);
-        }
+        let lines = format!(
+            "pattern session mechanism={mechanism} clients=3 request_every=60ms\nuntil 10s"
+        );
+        assert_holds_under_faults(&lines, seeds(100));
     }
 }
 
@@ -96,8 +90,7 @@ fn a_cache_answers_where_no_server_does() {
 /// the whole log.
 #[test]
 fn replicas_catch_up_when_the_faults_are_over() {
-    let base = scenario("faultline 1\npattern session clients=3 request_every=60ms\nuntil 10s");
-    let search = RandomSearch::new(base, 0..50, Options::default()).expect("the options are valid");
+    let search = random_search("pattern session clients=3 request_every=60ms\nuntil 10s", 50);
     for seed in 0..50 {
         // The faults end at 5 s; from then on the clients make no requests.
         let mut quiet = search.scenario(seed).to_text();

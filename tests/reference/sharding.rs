@@ -1,13 +1,13 @@
 //! Sharding: with every strategy, all properties hold while the membership changes under faults;
 //! moves hardly delay clients; and the load of a shard follows its keys.
 
-use crate::common::{self, finished, scenario, seeds};
+use crate::assert_holds_under_faults;
+use crate::common::{self, finished, seeds};
 use kernel::ids::NodeId;
 use kernel::record::EventKind;
 use kernel::time::{Duration, Time};
 use run::Sim;
 use scenario::Scenario;
-use search::random::{Options, RandomSearch};
 
 fn story(title: &str) -> Scenario {
     common::story("sharding", title)
@@ -20,17 +20,12 @@ fn node(sim: &dyn Sim, name: &str) -> NodeId {
 #[test]
 fn no_strategy_violates_properties_while_shards_change_under_faults() {
     for strategy in ["ring", "modulo", "jump", "range", "directory"] {
-        let base = scenario(&format!(
+        let lines = format!(
             "faultline 1\npattern sharding strategy={strategy} request_every=50ms\n\
              at 0.5s input k0 add s4\nat 1.5s input k0 remove s0\nat 2.5s input k0 remove s2\n\
              at 3.5s input k0 add s0\nuntil 10s"
-        ));
-        for trial in RandomSearch::new(base, 0..seeds(60), Options::default())
-            .expect("the options are valid")
-        {
-            let found: Vec<_> = trial.found.iter().map(|it| (it.property, &it.why)).collect();
-            assert!(found.is_empty(), "{strategy}, seed {}: {found:?}", trial.seed);
-        }
+        );
+        assert_holds_under_faults(&lines, seeds(60));
     }
 }
 

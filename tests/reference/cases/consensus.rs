@@ -1,10 +1,10 @@
 //! Raft, and the services that replicate their logs with it: ZooKeeper, etcd and the groups of shards.
 
-use crate::common::{assessment, pattern, run, scenario, seeds};
+use crate::common::{assessment, pattern, run, seeds};
+use crate::random_search;
 use kernel::ids::NodeId;
 use run::Sim;
 use run::assessment::PropertyResult::{self, Holds, Limitation, NotExercised, Pending, Stuck};
-use search::random::{Options, RandomSearch};
 
 /// The times of the events whose text has all these parts, in milliseconds.
 fn times(sim: &mut dyn Sim, parts: &[&str]) -> Vec<u64> {
@@ -193,9 +193,7 @@ fn a_clock_that_is_set_back_does_not_extend_a_lease() {
 fn most_trials_of_a_search_exercise_every_property_of_raft() {
     let trial = pattern("raft").info.trial;
     for (options, least) in [("", 20), (" pre_vote=on", 15)] {
-        let search =
-            RandomSearch::new(scenario(&format!("{trial}{options}")), 0..0, Options::default());
-        let search = search.expect("it starts");
+        let search = random_search(&format!("{trial}{options}"), 0);
         let exercises_all = |seed: &u64| {
             let sim = run(&search.scenario(*seed).to_text());
             sim.assess().iter().all(|it| it.result != NotExercised)

@@ -1,12 +1,12 @@
 //! Deletes, repair and staleness of quorums, the modes of CAP, and the other options of the patterns of consistency.
 
 use crate::common::{assessment, result, run, scenario, seeds};
+use crate::random_search;
 use kernel::history::Outcome;
 use run::Sim;
 use run::assessment::PropertyResult::{
     Holds, Limitation, NotApplicable, OutsideFaultModel, Violated,
 };
-use search::random::{Options, RandomSearch};
 use view::figure::{describe, draw};
 
 /// What the nodes with these names store.
@@ -32,8 +32,7 @@ fn no_fault_brings_a_deleted_value_back() {
             lines += &format!("at {}ms input c{client} get x\n", at + 100);
             lines += &format!("at {}ms input c{client} delete x\n", at + 200);
         }
-        let base = scenario(&format!("{lines}until 6s"));
-        let search = RandomSearch::new(base, 0..0, Options::default()).expect("it is valid");
+        let search = random_search(&format!("{lines}until 6s"), 0);
         let mut exercised = 0;
         for seed in 0..seeds(200) {
             let trial = search.scenario(seed);

@@ -1,12 +1,12 @@
 //! Verdicts of the patterns of replication and of the Paxos family, at settings and faults that no story has.
 
-use crate::common::{assessment, result, run, scenario, seeds};
+use crate::common::{assessment, result, run, seeds};
+use crate::random_search;
 use kernel::history::{Call, Outcome};
 use kernel::record::EventKind;
 use run::assessment::PropertyResult::{
     Holds, Limitation, NotApplicable, NotExercised, OutsideFaultModel, Pending, Stuck, Violated,
 };
-use search::random::{Options, RandomSearch};
 
 #[test]
 fn a_run_ends_although_a_replica_reuses_the_numbers_of_its_titles() {
@@ -155,8 +155,7 @@ fn a_seat_is_sold_exactly_once_under_any_faults() {
             lines += &format!("at {at}ms input c{client} {request}\n");
         }
     }
-    let base = scenario(&format!("{lines}until 7s"));
-    let search = RandomSearch::new(base, 0..0, Options::default()).expect("the options are valid");
+    let search = random_search(&format!("{lines}until 7s"), 0);
     let (mut sold, mut refused) = (0, 0);
     for seed in 0..seeds(1_200) {
         let trial = search.scenario(seed);

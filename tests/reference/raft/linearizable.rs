@@ -1,7 +1,8 @@
 //! The answers to Raft's clients under random faults: their history is linearizable, key by key;
 //! without a safeguard, some histories are not.
 
-use crate::common::{self, run_to, seeds};
+use crate::common::{run_to, seeds};
+use crate::random_search;
 use check::history::of_run;
 use check::linearizability::{CheckResult, check_history};
 use check::model::Register;
@@ -9,14 +10,10 @@ use kernel::time::Time;
 use kernel::verdicts::ViolationEvent;
 use run::Sim;
 use run::frame::PropertyStatus;
-use search::random::{Options, RandomSearch};
 
 /// Runs to their ends: three clients and five servers, with faults for five seconds.
 fn runs(without: &str) -> impl Iterator<Item = Box<dyn Sim>> + use<> {
-    let text = format!("faultline 1\npattern raft clients=3 request_every=60ms\n{without}");
-    let scenario = common::scenario(&text);
-    let search =
-        RandomSearch::new(scenario, 0..0, Options::default()).expect("the options are valid");
+    let search = random_search(&format!("pattern raft clients=3 request_every=60ms\n{without}"), 0);
     (0..).map(move |seed| run_to(&search.scenario(seed), Time(8_000_000)))
 }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::hash::Hash;
 
 use crate::common::{self, finished, pattern, seeds};
+use crate::{assert_holds_under_faults, random_search};
 use consensus::raft::Raft;
 use consensus::raft::properties::Audit;
 use kernel::digest::Digest;
@@ -13,8 +14,6 @@ use pattern::Pattern;
 use pattern::declare::Check;
 use run::entry::configure;
 use run::{Run, Sim};
-use search::Counterexample;
-use search::random::{Options, RandomSearch};
 
 /// Two clients, so that sessions interleave.
 const FIVE: &str = "pattern raft clients=2 request_every=100ms";
@@ -56,22 +55,10 @@ fn changing_with_everything() -> String {
     CHANGING.replace("voters=3", more)
 }
 
-/// A search with this many seeds.
-fn search(cluster: &str, without: &[&str], seeds: u64) -> RandomSearch {
-    let mut text = format!("faultline 1\n{cluster}\n");
-    if !without.is_empty() {
-        text += &format!("without {}\n", without.join(" "));
-    }
-    let scenario = common::scenario(&text);
-    RandomSearch::new(scenario, 0..seeds, Options::default()).expect("the options are valid")
-}
-
 /// No seed violates a property of this cluster.
 #[track_caller]
 fn keeps_its_promises(cluster: &str) {
-    for trial in search(cluster, &[], seeds(1_000)) {
-        assert!(trial.found.is_empty(), "{:#?}", trial.found);
-    }
+    assert_holds_under_faults(cluster, seeds(1_000));
 }
 
 #[test]
@@ -127,7 +114,7 @@ fn no_seed_violates_a_property_with_tuned_timeouts() {
 #[test]
 fn members_come_and_go_under_faults_too() {
     let mut changed = 0;
-    let search = search(CHANGING, &[], 50);
+    let search = random_search(CHANGING, 50);
     for scenario in (0..50).map(|seed| search.scenario(seed)) {
         let mut sim = finished(&scenario);
         let lines = sim.lines(0..sim.position());
@@ -153,11 +140,15 @@ fn a_removed_leader_that_is_added_again_does_not_follow_itself() {
 fn no_seed_makes_a_lease_stale() {
     let changing =
         CHANGING.replace("voters=3", "pre_vote=on snapshot_every=3 voters=3 reads=lease");
-    for cluster in [LEASING, &changing] {
-        for trial in search(cluster, &[], seeds(1_000)) {
-            assert!(trial.found.is_empty(), "{:#?}", trial.found);
-        }
-    }
+    [LEASING, &changing].into_iter().for_each(keeps_its_promises);
+}
+
+#[track_caller]
+fn assert_found(cluster: &str, safeguard: &str, property: &str, seeds: u64) {
+    let mut search = random_search(&format!("{cluster}\nwithout {safeguard}"), seeds);
+    let hit = search.find(|trial| trial.found.iter().any(|found| found.property == property));
+    let hit = hit.unwrap_or_else(|| panic!("{property} holds without {safeguard}"));
+    println!("without {safeguard}, {property} breaks at seed {}", hit.seed);
 }
 
 /// Without a safeguard, its property is violated within this many seeds. The numbers are from
@@ -180,10 +171,7 @@ fn without_a_safeguard_its_property_is_violated() {
     ] {
         let guard = (pattern("raft").safeguards)().into_iter().find(|guard| guard.id == safeguard);
         let breaks = guard.expect("the safeguard is declared").breaks;
-        let shows = |found: &Counterexample| found.property == breaks;
-        let hit = search(cluster, &[safeguard], seeds).find(|trial| trial.found.iter().any(shows));
-        let hit = hit.unwrap_or_else(|| panic!("{breaks} holds without {safeguard}"));
-        println!("without {safeguard}, {breaks} breaks at seed {}", hit.seed);
+        assert_found(cluster, safeguard, breaks, seeds);
     }
 }
 
@@ -198,11 +186,7 @@ fn snapshots_hide_no_violation() {
         ("log-matching", "state-machine-safety"),
         ("log-matching", "log-matching"),
     ] {
-        let shows = |found: &Counterexample| found.property == breaks;
-        let mut search = search(COMPACTING, &[safeguard], 200);
-        let hit = search.find(|trial| trial.found.iter().any(shows));
-        let hit = hit.unwrap_or_else(|| panic!("{breaks} holds without {safeguard}"));
-        println!("with snapshots, without {safeguard}, {breaks} breaks at seed {}", hit.seed);
+        assert_found(COMPACTING, safeguard, breaks, 200);
     }
 }
 
@@ -211,7 +195,7 @@ fn snapshots_hide_no_violation() {
 /// that all earlier requests are answered.
 #[test]
 fn when_the_faults_end_new_commands_are_answered() {
-    let search = search(&format!("{FIVE}\nat 5.1s input c0 put q=7"), &[], 1);
+    let search = random_search(&format!("{FIVE}\nat 5.1s input c0 put q=7"), 1);
     for scenario in (0..seeds(500)).map(|seed| search.scenario(seed)) {
         let sim = finished(&scenario);
         let history = sim.history();
@@ -231,7 +215,7 @@ fn a_server_with_the_same_fingerprint_needs_no_check() {
         digest
     };
     for cluster in [FIVE, COUNTING, &changing_with_everything()] {
-        let search = search(cluster, &[], 1);
+        let search = random_search(cluster, 1);
         for scenario in (0..seeds(20)).map(|seed| search.scenario(seed)) {
             let raft: Raft = configure(&scenario.setup).expect("the parameters are valid");
             let mut run = Run::start(raft, &scenario.setup).expect("the actions are valid");

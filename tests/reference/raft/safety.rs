@@ -67,27 +67,10 @@ fn no_seed_violates_a_property_with_all_safeguards() {
 }
 
 #[test]
-fn no_seed_violates_a_property_with_pre_votes() {
-    [ASKING, COUNTING].into_iter().for_each(keeps_its_promises);
-}
-
-#[test]
-fn no_seed_violates_a_property_with_compaction() {
-    keeps_its_promises(COMPACTING);
-}
-
-#[test]
-fn no_seed_violates_a_property_with_reads_outside_the_log() {
-    keeps_its_promises(READING);
-}
-
-#[test]
-fn no_seed_violates_a_property_with_membership_changes() {
-    keeps_its_promises(CHANGING);
-}
-
-#[test]
-fn no_seed_violates_a_property_with_all_options() {
+fn no_seed_violates_a_property_with_an_option_or_with_all() {
+    [ASKING, COUNTING, COMPACTING, READING, CHANGING, TUNING]
+        .into_iter()
+        .for_each(keeps_its_promises);
     keeps_its_promises(&changing_with_everything());
 }
 
@@ -103,11 +86,6 @@ fn no_seed_violates_a_property_with_weighted_quorums() {
     let seven = WEIGHING.replace("cabinet=1", "nodes=7 cabinet=2 voters=5");
     let seven = format!("{seven}\nat 1s input n0 reconfigure n0 n1 n2 n3 n4 n5 n6");
     [WEIGHING, &seven].into_iter().for_each(keeps_its_promises);
-}
-
-#[test]
-fn no_seed_violates_a_property_with_tuned_timeouts() {
-    keeps_its_promises(TUNING);
 }
 
 /// The membership does change in these runs.

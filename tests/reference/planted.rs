@@ -9,7 +9,7 @@ use pattern::prelude::*;
 use run::Sim;
 use run::assessment::PropertyResult;
 use run::entry::{Entry, Setup};
-use run::exploration::{ExplorationEnd, ExplorationOptions};
+use run::exploration::{Exploration, ExplorationEnd, ExplorationOptions};
 
 const NOTHING: u8 = 0;
 const DRAWS_FOREVER: u8 = 1;
@@ -115,15 +115,9 @@ fn violations(sim: &dyn Sim) -> Vec<(&'static str, String)> {
     violated.map(|it| (it.property.id, it.violation.expect("it has a message").message)).collect()
 }
 
-fn explore<const WHAT: u8>() -> ExplorationEnd {
+fn explore<const WHAT: u8>() -> (Exploration, Coverage) {
     let (setup, options) = (Setup::default(), ExplorationOptions::default());
-    let explored = explore_with_coverage::<Planted<WHAT>>(&setup, &options, &mut |_| {});
-    explored.expect("it ends").0.verdict
-}
-
-fn coverage<const WHAT: u8>() -> Coverage {
-    let (setup, options) = (Setup::default(), ExplorationOptions::default());
-    explore_with_coverage::<Planted<WHAT>>(&setup, &options, &mut |_| {}).expect("it ends").1
+    explore_with_coverage::<Planted<WHAT>>(&setup, &options, &mut |_| {}).expect("it ends")
 }
 
 #[test]
@@ -145,11 +139,11 @@ fn each_event_has_a_budget_of_its_own() {
 
 #[test]
 fn an_exploration_notices_who_depends_on_time() {
-    let reads = |it: Coverage| (it.handlers_read_clocks, it.checks_read_time);
-    assert_eq!(reads(coverage::<NOTHING>()), (false, false));
-    assert_eq!(reads(coverage::<MEASURES>()), (false, false));
-    assert_eq!(reads(coverage::<READS_CLOCK>()), (true, false));
-    assert_eq!(reads(coverage::<CHECKS_TIME>()), (false, true));
+    let reads = |(_, it): (_, Coverage)| (it.handlers_read_clocks, it.checks_read_time);
+    assert_eq!(reads(explore::<NOTHING>()), (false, false));
+    assert_eq!(reads(explore::<MEASURES>()), (false, false));
+    assert_eq!(reads(explore::<READS_CLOCK>()), (true, false));
+    assert_eq!(reads(explore::<CHECKS_TIME>()), (false, true));
 }
 
 const BUG: &str = "n0 broke an internal invariant: no request is in flight";
@@ -178,12 +172,14 @@ fn a_broken_invariant_counts_in_a_trial_outside_the_fault_model() {
 
 #[test]
 fn an_exploration_finds_a_broken_invariant_and_a_run_confirms_it() {
-    assert!(matches!(explore::<NOTHING>(), ExplorationEnd::Exhausted));
-    for (end, reason) in [
+    assert!(matches!(explore::<NOTHING>().0.verdict, ExplorationEnd::Exhausted));
+    for ((explored, _), reason) in [
         (explore::<BREAKS_INVARIANT>(), "no request is in flight"),
         (explore::<BREAKS_AT_BOOT>(), "the disk is unreadable"),
     ] {
-        let ExplorationEnd::Violated(found) = end else { panic!("not found: {reason}") };
+        let ExplorationEnd::Violated(found) = explored.verdict else {
+            panic!("not found: {reason}")
+        };
         assert_eq!((found.property, found.confirmed), ("state-diagram", true));
         assert!(
             found.why.ends_with(&format!("broke an internal invariant: {reason}")),

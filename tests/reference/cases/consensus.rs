@@ -1,6 +1,6 @@
 //! Raft, and the services that replicate their logs with it: ZooKeeper, etcd and the groups of shards.
 
-use crate::common::{assessment, pattern, run, seeds};
+use crate::common::{assessment, pattern, result, run, seeds};
 use crate::random_search;
 use kernel::ids::NodeId;
 use run::Sim;
@@ -127,13 +127,9 @@ fn a_server_that_is_added_again_gets_the_whole_log() {
 
 #[test]
 fn raft_loses_committed_entries_with_all_its_disks() {
-    let sim = run(
-        "pattern raft nodes=3\nseed 1\nat 1s wipe n0 n1 n2\nat 1.1s restart n0 n1 n2\nuntil 4s",
-    );
-    assert_eq!(
-        assessment(sim.as_ref(), "state-machine-safety").result,
-        PropertyResult::OutsideFaultModel
-    );
+    let lines =
+        "pattern raft nodes=3\nseed 1\nat 1s wipe n0 n1 n2\nat 1.1s restart n0 n1 n2\nuntil 4s";
+    assert_eq!(result(lines, "state-machine-safety"), PropertyResult::OutsideFaultModel);
 }
 
 #[test]
@@ -154,10 +150,9 @@ fn raft_runs_with_more_voters_or_a_larger_cabinet_than_fit() {
 
 #[test]
 fn a_client_of_raft_gets_past_a_minority_that_sends_it_back_to_its_old_leader() {
-    let sim = run(
-        "pattern raft\nat 0.05s input n0 timeout\nat 1s cut n0-n2 n0-n3 n0-n4 n1-n2 n1-n3 n1-n4\nuntil 10s",
-    );
-    assert_eq!(assessment(sim.as_ref(), "commands-answered").result, Holds);
+    let lines = "pattern raft\nat 0.05s input n0 timeout
+at 1s cut n0-n2 n0-n3 n0-n4 n1-n2 n1-n3 n1-n4\nuntil 10s";
+    assert_eq!(result(lines, "commands-answered"), Holds);
 }
 
 #[test]

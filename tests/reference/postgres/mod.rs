@@ -16,7 +16,7 @@ use kernel::rng::{Purpose, Rng};
 use kernel::time::Time;
 use scenario::Scenario;
 
-use crate::common::{pattern, scenario, seeds, stories};
+use crate::common::{pattern, scenario, seeds, story};
 use crate::isolation::table;
 use server::{Server, Session};
 
@@ -258,9 +258,7 @@ fn the_interleavings_of_the_table_have_the_same_results() {
 fn so_do_the_stories_of_anomalies_at_every_level() {
     let mut postgres = Postgres::start();
     for title in ["Write skew", "Lost update", "Read skew", "Phantom", "Read-only anomaly"] {
-        let story =
-            stories(pattern("isolation")).into_iter().find(|it| it.title.starts_with(title));
-        let interleaving = Interleaving::of(&story.expect("there is such a story"));
+        let interleaving = Interleaving::of(&story("isolation", title));
         for level in LEVELS {
             postgres.compare(&interleaving, level);
         }

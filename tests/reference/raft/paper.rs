@@ -23,7 +23,7 @@ use run::entry::Setup;
 use run::frame::PropertyStatus;
 use serde_json::Value;
 
-use crate::corpora;
+use crate::corpora::{self, number};
 
 const EXCERPT: &str = r#"{
   "voter": [["header"], [[1], 1, 2, false], [[1, 1], 1, 1, true], [[2], 1, 2, true]],
@@ -59,10 +59,6 @@ fn raft_passes_all_of_etcd_s_cases() {
 fn cases(value: &Value) -> Vec<Vec<Value>> {
     let rows = value.as_array().expect("a table").iter().skip(1);
     rows.map(|row| row.as_array().expect("a row").clone()).collect()
-}
-
-fn number(value: &Value) -> u64 {
-    value.as_u64().expect("a number")
 }
 
 fn terms(value: &Value) -> Vec<Term> {

@@ -89,6 +89,10 @@ fn bad_inputs_are_rejected_with_a_reason() {
         ("c0 put toolongname=1", "names of up to 8"),
         ("c0 put x=9999999999", "is not a statement"),
         ("c0 get where value≥5", "is not a statement"),
+        ("c0 get x commit", "separate statements with commas"),
+        ("c0 delete x rollback", "separate statements with commas"),
+        ("c0 get x get y", "separate statements with commas"),
+        ("c0 put x=1 commit", "separate statements with commas"),
         ("c0 load x=1", "into the database"),
         ("d0 get x", "for clients"),
     ] {

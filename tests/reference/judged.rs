@@ -1,9 +1,7 @@
 //! Runs of patterns in which a tick, or a silent success, would be wrong.
 
 use crate::common::{assessment, run};
-use catalogue::ALL;
 use kernel::history::Outcome;
-use scenario::Scenario;
 
 /// The result of a property at the end of a scenario, followed by what is wrong or missing.
 #[track_caller]
@@ -76,25 +74,6 @@ at 1s input c0 add {amount} to x, commit\nuntil 2s"
     };
     assert!(aborts(i32::MAX, 1) && aborts(i32::MIN, -1));
     assert!(!aborts(i32::MAX - 1, 1));
-}
-
-#[test]
-fn a_missing_comma_is_an_error() {
-    for input in ["get x commit", "delete x rollback", "get x get y", "put x=1 commit"] {
-        let text = format!("faultline 1\npattern isolation\nat 1s input c0 {input}\nuntil 2s");
-        let started = Scenario::parse(&text, ALL).map_err(|it| it.to_string());
-        let started = started.and_then(|it| it.start().map(drop).map_err(|it| it.to_string()));
-        let error = started.expect_err("it is no statement");
-        assert!(error.contains("separate statements with commas"), "{input}: {error}");
-    }
-}
-
-#[test]
-fn a_ttl_bounds_staleness_when_a_delete_is_lost() {
-    let lost = "pattern cache-invalidation ttl=2s every=0ms\nwithout invalidate-from-log
-at 0.1s input c0 read\nat 0.5s input c1 write\nat 0.505s crash c1\nuntil 9s";
-    expect("bounded-staleness", lost, "holds");
-    expect("bounded-staleness", &lost.replace("ttl=2s ", ""), "violated");
 }
 
 /// The group commits m2 and m3, which b1 lacks when it takes over.

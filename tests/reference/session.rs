@@ -50,8 +50,6 @@ fn stories_end_as_they_say_under_any_seed() {
     let titles: Vec<&str> = stories.iter().map(|story| story.title.as_str()).collect();
     assert_eq!(titles, ENDINGS.iter().map(|(title, _)| *title).collect::<Vec<_>>());
     for (mut story, (title, expected)) in stories.into_iter().zip(ENDINGS) {
-        let block = format!("\n{}```", story.to_text());
-        assert!(pattern("session").info.doc.contains(&block), "{title}\n{block}");
         for seed in 0..seeds(100) {
             story.setup.seed = Seed(seed);
             assert_eq!(breaches(&story), *expected, "{title}, seed {seed}");

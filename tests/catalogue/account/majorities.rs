@@ -1,21 +1,11 @@
 //! Majority protocols under lasting faults: when they are stuck, why requests wait, and what their disks prove.
 
+use super::{lost, report};
 use crate::common::{assessment, run};
-use observer::{Harm, Report};
 use run::assessment::PropertyResult::{Holds, Limitation, Pending, Stuck};
 
 /// Only n1 still hears the leader, and n1, n2 and n3 are a connected majority.
 const BRIDGE: &str = "at 10ms input n0 timeout\nat 1s cut n0-n2 n0-n3 n0-n4 n4-n1 n4-n2 n4-n3";
-
-fn report(lines: &str) -> Report {
-    observer::observe(run(&format!("pattern {lines}")).as_ref()).expect("there are requests")
-}
-
-/// How many writes are lost after five seconds, unless that is unknown.
-fn lost(lines: &str) -> Option<u32> {
-    let mut counts = report(&format!("{lines}\nuntil 5s")).counts.into_iter();
-    counts.find(|count| count.harm == Harm::Lost && !count.is_partial).map(|count| count.count)
-}
 
 #[test]
 fn a_connected_majority_without_progress_is_stuck() {
@@ -103,17 +93,16 @@ fn a_crash_of_all_servers_loses_nothing_at_any_moment() {
 
 #[test]
 fn the_wait_of_one_client_counts_while_another_is_served() {
-    let lines = "raft clients=2\nat 1s partition c1 | c0 n0 n1 n2 n3 n4\nat 25s heal\nuntil 30s";
-    assert!((23_000_000..25_000_000).contains(&report(lines).service.longest_wait));
+    let lines = "raft clients=2\nat 1s partition c1 | c0 n0 n1 n2 n3 n4\nat 25s heal";
+    assert!((23_000_000..25_000_000).contains(&report(30, lines).service.longest_wait));
 }
 
 #[test]
 fn commands_in_the_queue_of_a_client_are_waiting() {
     for pattern in ["raft nodes=3", "multi-paxos servers=3"] {
         let inputs = "at 2s input c0 put x=1\nat 2s input c0 get x";
-        let service =
-            report(&format!("{pattern} request_every=0ms\nat 1s crash n0 n1\n{inputs}\nuntil 5s"))
-                .service;
+        let lines = format!("{pattern} request_every=0ms\nat 1s crash n0 n1\n{inputs}");
+        let service = report(5, &lines).service;
         assert_eq!((service.requests, service.waiting), (2, 2), "{pattern}");
     }
 }

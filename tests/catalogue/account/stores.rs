@@ -1,23 +1,18 @@
 //! Replicated stores and transactions: what counts as a request, and what a wipe loses.
 
 use kernel::time::{Duration, Time};
-use observer::{Harm, Report, Service};
+use observer::{Harm, Service};
 
+use super::report;
 use crate::common::scenario;
 
 fn start(lines: &str) -> Box<dyn run::Sim> {
     scenario(&format!("pattern {lines}\nuntil 8s\n")).start().expect("a run")
 }
 
-fn report(lines: &str) -> Report {
-    let mut sim = start(lines);
-    sim.seek(Time::ZERO + Duration::secs(8)).expect("it is short");
-    observer::observe(sim.as_ref()).expect("there are requests")
-}
-
 /// How much is lost, unless that is unknown.
 fn lost(lines: &str) -> Option<u32> {
-    let mut counts = report(lines).counts;
+    let mut counts = report(8, lines).counts;
     counts.retain(|count| count.harm == Harm::Lost);
     let sum = counts.iter().map(|count| count.count).sum();
     (sum > 0 || counts.iter().all(|count| !count.is_partial)).then_some(sum)
@@ -52,7 +47,7 @@ fn a_later_write_does_not_hide_that_all_copies_were_wiped() {
 }
 
 fn skipped(lines: &str) -> u32 {
-    let report = report(lines);
+    let report = report(8, lines);
     report.harms().filter(|count| count.harm == Harm::Skipped).map(|count| count.count).sum()
 }
 
@@ -120,13 +115,13 @@ fn a_request_counts_once_and_also_while_it_is_queued() {
         ("saga-choreography every=0ms", "c0", "begin"),
     ] {
         let lines = format!("{pattern}{}", format!("\nat 1s input {client} {request}").repeat(3));
-        let healthy = report(&lines).service;
+        let healthy = report(8, &lines).service;
         assert_eq!((healthy.requests, healthy.served()), (3, 3), "{lines}");
 
         let frame = start(pattern).frame();
         let names = frame.nodes.iter().map(|node| &*node.name);
         let others = Vec::from_iter(names.filter(|name| *name != client)).join(" ");
-        let cut_off = report(&format!("{lines}\nat 0.5s partition {client} | {others}")).service;
+        let cut_off = report(8, &format!("{lines}\nat 0.5s partition {client} | {others}")).service;
         assert_eq!((cut_off.requests, cut_off.served()), (3, 0), "{lines}");
     }
 }
@@ -136,7 +131,7 @@ fn a_transfer_survives_the_crash_of_its_client_but_not_a_wipe() {
     for (fault, expected) in [("crash", (1, 1, 0)), ("wipe", (1, 0, 1))] {
         let transfer = "strong every=0ms history=balances\nat 1s input c0 move 5 a0 a1";
         let Service { requests, succeeded, failed, .. } =
-            report(&format!("{transfer}\nat 1.001s {fault} c0\nat 2s restart c0")).service;
+            report(8, &format!("{transfer}\nat 1.001s {fault} c0\nat 2s restart c0")).service;
         assert_eq!((requests, succeeded, failed), expected);
     }
 }
@@ -145,7 +140,8 @@ fn a_transfer_survives_the_crash_of_its_client_but_not_a_wipe() {
 fn a_look_overtakes_queued_sagas() {
     for pattern in ["saga-orchestration request_every=0ms", "saga-choreography every=0ms"] {
         let inputs = "at 1s input c0 begin\nat 1s input c0 begin\nat 1.01s input c0 look";
-        let Service { requests, succeeded, .. } = report(&format!("{pattern}\n{inputs}")).service;
+        let Service { requests, succeeded, .. } =
+            report(8, &format!("{pattern}\n{inputs}")).service;
         assert_eq!((requests, succeeded), (3, 3), "{pattern}");
     }
 }

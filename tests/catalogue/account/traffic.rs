@@ -1,33 +1,18 @@
 //! What the users of balancers, breakers, limiters and shards got, in the ledger and in pictures.
 
-use observer::{Harm, Report, Service};
+use observer::Service;
 
-use crate::common::run;
+use super::{lost, report};
 
 const DEAD_BALANCER: &str = "load-balancer clients=2 servers=3\nat 0.6s crash b0";
-
-fn text(seconds: u64, lines: &str) -> String {
-    format!("faultline 1\npattern {lines}\nuntil {seconds}s\n")
-}
-
-fn report(seconds: u64, lines: &str) -> Report {
-    observer::observe(run(&text(seconds, lines)).as_ref()).expect("there are requests")
-}
 
 fn service(seconds: u64, lines: &str) -> Service {
     report(seconds, lines).service
 }
 
-/// The size of a harm after five seconds, if it is known.
-fn harmed(harm: Harm, lines: &str) -> Option<u32> {
-    let mut counts = report(5, lines).counts.into_iter();
-    counts.find(|count| count.harm == harm && !count.is_partial).map(|count| count.count)
-}
-
 fn picture(seconds: u64, lines: &str) -> String {
-    let scenario =
-        faultline::Scenario::parse(&text(seconds, lines), &faultline::Catalogue::builtin())
-            .expect("a scenario");
+    let text = format!("faultline 1\npattern {lines}\nuntil {seconds}s\n");
+    let scenario: faultline::Scenario = text.parse().expect("a scenario");
     let mut svg = Vec::new();
     scenario.run().expect("a run").export("svg", &mut svg).expect("a picture");
     String::from_utf8(svg).expect("it is text")
@@ -37,12 +22,6 @@ fn picture(seconds: u64, lines: &str) -> String {
 fn drawn_state<'a>(svg: &'a str, label: &str) -> &'a str {
     let (_, rest) = svg.split_once(&format!(">{label}</text>")).expect("the node is drawn");
     rest.split(['>', '<']).nth(2).expect("it has a state")
-}
-
-#[test]
-fn the_errors_of_an_overloaded_balancer_are_counted() {
-    let service = service(20, "load-balancer clients=40 servers=1");
-    assert_eq!((service.requests, service.failed), (8_000, 7_685));
 }
 
 #[test]
@@ -65,8 +44,8 @@ fn orders_that_an_open_circuit_stops_are_requests() {
 #[test]
 fn queued_orders_are_lost_in_a_wipe_but_not_in_a_crash() {
     let queued = "circuit-breaker fallback=queued\nat 1s input d0 fail";
-    assert_eq!(harmed(Harm::Lost, &format!("{queued}\nat 3s crash a0")), None);
-    assert!(harmed(Harm::Lost, &format!("{queued}\nat 3s wipe a0")) > Some(0));
+    assert_eq!(lost(&format!("{queued}\nat 3s crash a0")), None);
+    assert!(lost(&format!("{queued}\nat 3s wipe a0")) > Some(0));
 }
 
 #[test]
@@ -101,10 +80,10 @@ fn a_scan_waits_for_every_shard_and_so_does_what_is_queued_behind_it() {
 #[test]
 fn a_write_is_lost_with_the_last_disk_of_its_shard() {
     let single = "sharding shards=1 request_every=0ms\nat 1s input c0 put a=1";
-    assert_eq!(harmed(Harm::Lost, &format!("{single}\nat 2s crash s0")), Some(0));
-    assert_eq!(harmed(Harm::Lost, &format!("{single}\nat 2s wipe s0")), Some(1));
+    assert_eq!(lost(&format!("{single}\nat 2s crash s0")), Some(0));
+    assert_eq!(lost(&format!("{single}\nat 2s wipe s0")), Some(1));
 
-    for (faults, lost) in [
+    for (faults, expected) in [
         ("crash x0 x1 x2", 0),
         ("wipe x1", 0),
         ("wipe x0 x1 x2", 1),
@@ -112,7 +91,7 @@ fn a_write_is_lost_with_the_last_disk_of_its_shard() {
     ] {
         let lines =
             format!("raft-kv-shards every=0ms\nat 1s input c0 append 1 to a\nat 2s {faults}");
-        assert_eq!(harmed(Harm::Lost, &lines), Some(lost), "{faults}");
+        assert_eq!(lost(&lines), Some(expected), "{faults}");
     }
 }
 

@@ -1,15 +1,13 @@
 //! No figure contradicts its run: under random partitions and crashes in every pattern, and in single cases.
 
 use crate::common::{scenario, seeds, stories};
-use crate::figures::{Shown, shown, shown_now};
-use crate::is_asked;
-use catalogue::ALL;
+use crate::figures::{Shown, illustrated, shown, shown_now};
+use crate::{is_failed, protocols};
 use kernel::host::Status;
 use kernel::time::Time;
 use pattern::fault::Fault;
 use pattern::figure::{Content, Figure};
-use run::entry::Entry;
-use run::frame::{Frame, NodeFrame, PropertyFrame, PropertyStatus};
+use run::frame::{Frame, NodeFrame};
 use scenario::Scenario;
 use search::random::{Options, RandomSearch};
 use view::figure::draw;
@@ -24,15 +22,10 @@ const RECORDS: u32 = 20_000;
 const OVERLOADED: [&str; 5] =
     ["bulkhead", "cascading-failure", "circuit-breaker", "load-balancer", "timeout"];
 
-/// The patterns that have a figure.
-fn illustrated() -> impl Iterator<Item = &'static Entry> {
-    ALL.iter().copied().filter(|entry| entry.editor.is_none() && is_asked(entry.info.id))
-}
-
 #[test]
 fn figures_agree_with_random_partitions_and_crashes() {
     let mut wrong = Vec::new();
-    for entry in illustrated() {
+    for entry in protocols() {
         let faults = vec![Fault::Partition, Fault::Crash, Fault::Pause];
         let options = Options { faults, ..Options::default() };
         let search = RandomSearch::new(scenario(entry.info.trial), 0..0, options);
@@ -74,10 +67,6 @@ fn check_run(run: &Scenario, id: &str) -> Result<(), String> {
         Some(mark) => Err(format!("all properties hold, but a violation is marked {mark}")),
         None => Ok(()),
     }
-}
-
-fn is_failed(property: &PropertyFrame) -> bool {
-    matches!(property.status, PropertyStatus::Violated(_) | PropertyStatus::Stuck { .. })
 }
 
 /// What a sentence says about the faults of nodes is so, and it lets no node act that does not run.
@@ -183,7 +172,7 @@ fn check_counts(figure: &Figure) -> Result<(), String> {
 #[test]
 fn a_violated_guarantee_is_marked() {
     let mut unmarked = Vec::new();
-    for story in illustrated().flat_map(stories).filter(|story| !story.setup.without.is_empty()) {
+    for story in protocols().flat_map(stories).filter(|story| !story.setup.without.is_empty()) {
         let mut sim = story.start().expect("the story starts");
         sim.illustrate().expect("it can be drawn");
 
@@ -207,8 +196,7 @@ fn a_trace_is_that_of_the_request_which_the_verdict_names() {
         let run = scenario(&format!(
             "pattern tracing sample=50%\nwithout head-sampling\nseed {seed}\nuntil 3s"
         ));
-        let mut sim = run.start().expect("it starts");
-        sim.illustrate().and_then(|()| sim.seek(run.until)).expect("it ends");
+        let sim = illustrated(&run, run.until);
         let (frame, figure) = (sim.frame(), sim.figure().expect("it has one"));
 
         let gaps = frame.properties.iter().find(|property| property.id == "whole-traces");

@@ -1,8 +1,7 @@
 //! Faults excuse only what they cause, and a node that is cut off is judged as a crashed one is.
 
-use super::is_tested;
+use super::protocols;
 use crate::common::{assessment, run, scenario, stories};
-use catalogue::ALL;
 use faultline::prelude::{NodeId, Time, ms, secs};
 use kernel::action::Action;
 use run::Sim;
@@ -10,13 +9,8 @@ use run::assessment::Assessment;
 use run::assessment::PropertyResult::{
     self, Holds, Limitation, OutsideFaultModel, Stuck, Violated,
 };
-use run::entry::Entry;
 use scenario::Scenario;
 use search::violation::{find_violations, run_until_decided};
-
-fn protocols() -> impl Iterator<Item = &'static Entry> {
-    ALL.iter().copied().filter(|entry| is_tested(entry) && entry.editor.is_none())
-}
 
 /// The results of a scenario with further actions.
 fn results(base: &Scenario, at: Time, actions: &[Action]) -> Vec<Assessment> {

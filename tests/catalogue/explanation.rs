@@ -16,9 +16,10 @@ use view::geometry::{Rect, nearest_on};
 use view::layout::Layout;
 use view::stage::flight::is_visible;
 
-use crate::common::{finished, run, stories};
+use crate::common::{finished, pattern, run, stories};
 use crate::drag::gestures;
-use crate::is_asked;
+use crate::figures::illustrated;
+use crate::protocols;
 
 /// The cluster on a laptop, in an export and on a phone.
 const STAGES: [(f64, f64); 3] = [(760.0, 380.0), (470.0, 480.0), (390.0, 240.0)];
@@ -127,7 +128,7 @@ fn every_kind_of_message_has_a_sentence() {
 
 #[test]
 fn lists_agree_with_the_records_of_every_story() {
-    for entry in ALL.iter().filter(|entry| entry.editor.is_none() && is_asked(entry.info.id)) {
+    for entry in protocols() {
         for story in stories(entry) {
             let context = format!("{}: {}", entry.info.id, story.title);
             let mut sim = story.start().expect("the story starts");
@@ -150,7 +151,7 @@ fn lists_agree_with_the_records_of_every_story() {
 
 #[test]
 fn a_lasting_fault_is_told_with_what_it_has_done() {
-    for entry in ALL.iter().filter(|entry| entry.editor.is_none() && is_asked(entry.info.id)) {
+    for entry in protocols() {
         let head = format!("pattern {}\nseed 1", entry.info.id);
         for gesture in gestures::all(&*run(&format!("{head}\nuntil 2s")), None) {
             let lines = format!("{head}\nat 2s {gesture}\nuntil 6s");
@@ -338,15 +339,12 @@ at 0s input c1 demand every=800ms deadline=1s: write\nat 5s crash k0\nuntil 14s"
 #[test]
 fn the_figure_keeps_the_transaction_of_the_list_after_the_repair() {
     for (id, node) in [("two-phase-commit", "k0"), ("tcc", "s1"), ("saga-orchestration", "s2")] {
-        let entry = ALL.iter().find(|entry| entry.info.id == id).unwrap();
-        let live = scenario::sandbox::Mode::Live.text(entry).unwrap();
+        let live = scenario::sandbox::Mode::Live.text(pattern(id)).unwrap();
         let mut followed = 0;
         for crash in (3_000..3_500).step_by(25) {
             let text = format!("{live}at {crash}ms crash {node}\nat 6s restart {node}\n");
             let scenario = Scenario::parse(&text, ALL).unwrap();
-            let mut sim = scenario.start().unwrap();
-            sim.illustrate().unwrap();
-            sim.seek(Time(20_000_000)).unwrap();
+            let sim = illustrated(&scenario, Time(20_000_000));
             let story = Story::tested(&*sim, &sim.assess());
             if story.figure_subject(&*sim).is_none() {
                 continue;

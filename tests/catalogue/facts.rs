@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use crate::common::{run, stories};
-use catalogue::ALL;
 use kernel::ids::NodeId;
 use kernel::time::Time;
 
@@ -16,7 +15,7 @@ fn is_plain(fact: &str) -> bool {
 #[test]
 fn every_role_has_facts_in_plain_words_that_fit() {
     let mut wrong = BTreeSet::new();
-    for entry in ALL.iter().filter(|entry| entry.editor.is_none() && crate::is_tested(entry)) {
+    for entry in crate::protocols() {
         let (id, mut present, mut telling) = (entry.info.id, BTreeSet::new(), BTreeSet::new());
         for story in stories(entry) {
             let mut sim = story.start().expect("it starts");

@@ -188,10 +188,15 @@ pub(crate) struct Shown {
     pub(crate) is_marked: bool,
 }
 
-pub(crate) fn shown(scenario: &Scenario, at: Time) -> Shown {
+/// Runs a scenario up to a time, and derives its figure.
+pub(crate) fn illustrated(scenario: &Scenario, at: Time) -> Box<dyn Sim> {
     let mut sim = scenario.start().expect("the scenario starts");
     sim.illustrate().and_then(|()| sim.seek(at)).expect("the time is within the run");
-    shown_now(sim.as_ref())
+    sim
+}
+
+pub(crate) fn shown(scenario: &Scenario, at: Time) -> Shown {
+    shown_now(illustrated(scenario, at).as_ref())
 }
 
 pub(crate) fn shown_now(sim: &dyn Sim) -> Shown {
@@ -213,6 +218,11 @@ pub(crate) fn shown_now(sim: &dyn Sim) -> Shown {
 
 fn at_last_note(story: &Scenario) -> Shown {
     shown(story, story.notes.last().expect("the story has notes").at)
+}
+
+/// The story of a pattern with this id.
+pub(crate) fn story_by_id(pattern: &str, id: &str) -> Scenario {
+    all_stories(pattern).into_iter().find(|(marks, _)| marks.id == id).expect("the story exists").1
 }
 
 /// The stories of a pattern, with their attributes.
@@ -279,8 +289,7 @@ fn the_cause_of_a_failure_is_named() {
 fn a_mark_comes_and_goes_with_a_safeguard() {
     let logs = ["raft", "multi-paxos", "raft-kv-shards", "session", "paxos", "split-brain"];
     for &(id, story, _) in EVIDENCE.iter().filter(|it| logs.contains(&it.0) || it.0 == "kraft") {
-        let (_, mut guarded) =
-            all_stories(id).into_iter().find(|it| it.0.id == story).expect("it exists");
+        let mut guarded = story_by_id(id, story);
         guarded.setup.without.clear();
         assert!(!at_last_note(&guarded).is_marked, "{id}/{story} with its safeguards");
     }
@@ -378,8 +387,7 @@ fn the_label_of_a_threshold_avoids_an_outage() {
             "pattern rate-limiter clients=1 every=2s limit=1 window=470ms burst={burst}\n\
              without burst-cap\nat {crash}ms crash t0\nuntil 3333ms"
         ));
-        let mut sim = run.start().unwrap();
-        sim.illustrate().and_then(|()| sim.seek(run.until)).unwrap();
+        let sim = illustrated(&run, run.until);
         let items = draw(&sim.figure().unwrap(), &sim.frame(), SMALLEST);
         assert_eq!(defects::first(&items, SMALLEST), None, "{run}");
     }

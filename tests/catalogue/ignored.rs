@@ -1,7 +1,7 @@
 //! Nothing is ignored in silence, and what is said to have no effect has none: settings, inputs and clock offsets.
 
 use super::conformance::UNUSED;
-use super::is_tested;
+use super::{is_tested, protocols};
 use crate::common::{finished, run, scenario, seeds, stories};
 use catalogue::ALL;
 use faultline::prelude::{NodeId, Time, Unused, percent, secs};
@@ -116,7 +116,7 @@ const REPEATABLE: [(&str, &str); 5] = [
 #[test]
 fn an_input_is_reported_exactly_if_it_is_dropped() {
     let mut wrong = Vec::new();
-    for entry in ALL.iter().filter(|entry| is_tested(entry) && entry.editor.is_none()) {
+    for entry in protocols() {
         let base = scenario(&format!("pattern {}\nuntil 4s", entry.info.id));
         let roles = base.start().unwrap().roles().to_vec();
         for input in entry.inputs {

@@ -1,6 +1,5 @@
 //! The users of live runs: they give up at a deadline, and are served whatever the settings.
 
-use catalogue::ALL;
 use kernel::action::Action;
 use kernel::time::{Duration, Time};
 use observer::{Headline, Tone};
@@ -11,12 +10,11 @@ use scenario::sandbox::{self, Mode};
 use scenario::traffic;
 
 use crate::common::{pattern, run_to, scenario};
-use crate::is_tested;
+use crate::{is_tested, protocols};
 
 /// The live runs of the patterns. Designs have loads, whose timeouts are part of the design.
 fn live_runs() -> impl Iterator<Item = Scenario> {
-    let entries = ALL.iter().filter(|entry| is_tested(entry) && entry.editor.is_none());
-    entries.filter_map(|entry| Mode::Live.text(entry)).map(|text| scenario(&text))
+    protocols().filter_map(|entry| Mode::Live.text(entry)).map(|text| scenario(&text))
 }
 
 fn live_run(id: &str) -> Scenario {

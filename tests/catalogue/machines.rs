@@ -1,12 +1,12 @@
 //! A picture shows the state machine that matters, as the settings allow it, and marks the node that did the harm.
 
-use crate::common::{pattern, run, stories};
+use crate::common::{run, stories};
+use crate::figures::{illustrated, story_by_id};
 use catalogue::ALL;
 use kernel::time::Time;
 use pattern::figure::Content;
 use run::Sim;
 use scenario::Scenario;
-use scenario::stories::attributes;
 use view::diagram::{Graph, Heading, Machine, focus, measures, roles};
 use view::drawing::colours::Owners;
 use view::figure::{defects, describe, draw, scales};
@@ -15,12 +15,8 @@ use view::stage::culprits;
 /// The story at an address such as `raft/lease-drift`, and its run at a time or at its end.
 fn story_at(address: &str, at: Time) -> (Scenario, Box<dyn Sim>) {
     let (entry, id) = address.split_once('/').expect("an address");
-    let entry = pattern(entry);
-    let mut all = stories(entry).into_iter().zip(attributes(entry.info.doc));
-    let (story, _) = all.find(|(_, fence)| fence.id == id).expect("the story exists");
-    let mut sim = story.start().expect("it starts");
-    sim.illustrate().expect("it has a figure");
-    sim.seek(at.min(story.until)).expect("it runs");
+    let story = story_by_id(entry, id);
+    let sim = illustrated(&story, at.min(story.until));
     (story, sim)
 }
 

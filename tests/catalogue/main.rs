@@ -40,7 +40,7 @@ use std::path::{Path, PathBuf};
 
 use catalogue::{ALL, FAMILIES};
 use run::entry::Entry;
-use run::frame::PropertyStatus;
+use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::Scenario;
 
 /// The folder with the documentation of an entry.
@@ -73,11 +73,19 @@ fn is_tested(entry: &Entry) -> bool {
     is_asked(entry.info.id) || is_variant(entry) && is_asked("design")
 }
 
-/// The ids of the properties that are violated or stuck at the end of a story, also outside the fault model.
+/// The patterns that are to be tested, without the designs.
+fn protocols() -> impl Iterator<Item = &'static Entry> {
+    ALL.iter().copied().filter(|entry| entry.editor.is_none() && is_asked(entry.info.id))
+}
+
+/// Whether a property is violated or stuck, also outside the fault model.
+fn is_failed(property: &PropertyFrame) -> bool {
+    matches!(property.status, PropertyStatus::Violated(_) | PropertyStatus::Stuck { .. })
+}
+
+/// The ids of the properties that have failed at the end of a story.
 fn broken(story: &Scenario) -> Vec<&'static str> {
-    let failed = common::finished(story).properties().into_iter().filter(|it| {
-        matches!(it.status, PropertyStatus::Violated(_) | PropertyStatus::Stuck { .. })
-    });
+    let failed = common::finished(story).properties().into_iter().filter(is_failed);
     failed.map(|it| it.id).collect()
 }
 

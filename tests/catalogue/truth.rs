@@ -39,8 +39,7 @@ struct Told {
 
 impl Case {
     fn random(entry: &'static Entry, seed: u64, rng: &mut Rng) -> Case {
-        let mut base =
-            Mode::Live.text(entry).map_or_else(|| Scenario::new(entry), |text| scenario(&text));
+        let mut base = live(entry);
         (base.until, base.setup.seed) = (Time(8_000_000), Seed(seed));
         let base = with_changed_setting(base, rng);
 
@@ -403,10 +402,14 @@ fn every_pattern_declares_results_that_name_its_own_states_and_properties() {
     }
 }
 
-/// The live run of a pattern, or the first story of a design, in which a node is cut off.
+/// The live run of a pattern, or the first story of a design.
+fn live(entry: &'static Entry) -> Scenario {
+    Mode::Live.text(entry).map_or_else(|| Scenario::new(entry), |text| scenario(&text))
+}
+
+/// A live run in which a node is cut off.
 fn cut_off(entry: &'static Entry, node: &str, end: &str) -> Told {
-    let mut base =
-        Mode::Live.text(entry).map_or_else(|| Scenario::new(entry), |text| scenario(&text));
+    let mut base = live(entry);
     base.until = Time(12_000_000);
     let names = base.names().unwrap();
     let others = Vec::from_iter(names.ids().map(|id| names.of(id)).filter(|other| *other != node));
@@ -421,11 +424,7 @@ fn a_heal_adds_a_step_and_removes_none() {
     let mut faded = 0;
     for entry in ALL.iter().filter(|entry| is_tested(entry)) {
         // The first node of each role stands for the others.
-        let sim = Mode::Live
-            .text(entry)
-            .map_or_else(|| Scenario::new(entry), |text| scenario(&text))
-            .start()
-            .unwrap();
+        let sim = live(entry).start().unwrap();
         let mut nodes = Vec::from_iter(sim.names().ids());
         nodes.dedup_by_key(|node| sim.roles()[node.index()]);
 

@@ -47,6 +47,12 @@ fn mistakes_in_arguments_are_one_sentence() {
         ),
         (&["search", "raft", "--seed=3"], "There is no flag “--seed”; did you mean “--seeds”?"),
         (&["help", "serach"], "There is no command “serach”; did you mean “search”?"),
+        (&["serach"], "There is no command “serach”; did you mean “search”?"),
+        (&["show", "ratf"], "There is no pattern “ratf”; did you mean “raft”?"),
+        (
+            &["export", "-", "--as", "mermiad"],
+            "There is no format “mermiad”; did you mean “mermaid”?",
+        ),
         (&["completions", "bsh"], "There is no shell “bsh”; did you mean “bash”?"),
         (
             &["measure"],

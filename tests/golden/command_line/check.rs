@@ -1,7 +1,7 @@
 //! `faultline check` as build servers use it, and the output of other commands for programs.
 
 use super::repository::Folder;
-use crate::common::program::{BROKEN, json_rows, out, printed, refusal};
+use crate::common::program::{BROKEN, json_rows, out, printed};
 use crate::common::{has, starts};
 use serde_json::Value;
 
@@ -84,14 +84,6 @@ fn patterns_and_digests_have_json_output() {
     let digest = &json_rows(&out(&["digest", "-", "--json"], SOUND))[0];
     assert_eq!(digest["digest"], out(&["digest", "-"], SOUND).trim_end());
     assert_eq!((&digest["at"], &digest["file"]), (&2_000_000.into(), &"-".into()));
-}
-
-#[test]
-fn slips_of_the_pen_are_understood() {
-    assert_eq!(refusal(&["serach"], ""), "There is no command “serach”; did you mean “search”?");
-    assert_eq!(refusal(&["show", "ratf"], ""), "There is no pattern “ratf”; did you mean “raft”?");
-    let format = refusal(&["export", "-", "--as", "mermiad"], "");
-    assert_eq!(format, "There is no format “mermiad”; did you mean “mermaid”?");
 }
 
 #[test]

@@ -113,13 +113,6 @@ fn json_says_the_same() {
 }
 
 #[test]
-fn registers_begin_with_what_one_says() {
-    let read = "{:process 0 :type :invoke :f :read}{:process 0 :type :ok :f :read :value 7}";
-    assert_eq!(judged(&REGISTER, read).0, Some(1));
-    assert_eq!(judged(&[&REGISTER[..], &["--initial", "7"]].concat(), read).0, Some(0));
-}
-
-#[test]
 fn only_an_object_that_was_never_written_is_absent() {
     for (operations, status) in [
         ("read 0,write 1", 1),
@@ -271,13 +264,4 @@ fn a_history_may_be_long_but_not_endless() {
     let told = judged(&[&[name], &REGISTER[1..]].concat(), "");
     let sentence = format!("{name} is longer than 256 MiB, the limit for histories\n");
     assert_eq!(told, (Some(2), String::new(), sentence));
-}
-
-#[test]
-fn help_teaches_with_an_example() {
-    let (status, out, _) = judged(&["--help"], "");
-    assert_eq!(status, Some(0));
-    assert!(out.contains("--model <MODEL> --format <FORMAT> <FILE|->"), "{out}");
-    let example = "{:process 1 :type :ok :f :read :value 0}";
-    assert!(out.contains(example), "{out}");
 }

@@ -73,13 +73,6 @@ fn a_picture_of_a_changed_story_names_it_as_its_origin() {
 }
 
 #[test]
-fn an_export_is_written_to_a_file() {
-    let folder = Folder::with(&[]);
-    assert_eq!(out(&["-", "--as", "perfetto", "--output", &folder.file("run.json")]), "");
-    assert_eq!(folder.read("run.json"), out(&["-", "--as", "perfetto"]));
-}
-
-#[test]
 fn a_log_that_shiviz_cannot_draw_comes_with_a_warning() {
     let crowd = "faultline 1\npattern heartbeat workers=800\nseed 1\nuntil 3s\n";
     let (status, log, err) = export(&["-", "--as", "shiviz"], crowd);

@@ -1,7 +1,7 @@
 //! Comparisons of two runs: faults transferred from one pattern to another, statistics, and the
 //! first difference of two patterns.
 
-use crate::common::{pattern, run_to, scenario};
+use crate::common::{pattern, run, run_to, scenario};
 use catalogue::ALL;
 use compare::statistics::{RunStatistics, Statistic, Unit, statistics};
 use compare::{Side, VisibleDifference, visible_difference};
@@ -100,10 +100,9 @@ fn what_is_counted_as_time_goes_on_is_what_is_counted_at_once() {
 
 #[test]
 fn a_crashed_leader_is_time_without_one() {
-    let calm = scenario("pattern raft\nseed k3f9\nuntil 3s\n");
-    let crashed = scenario("pattern raft\nseed k3f9\nat 1s crash n3\nuntil 3s\n");
-    let (a, b) = (run_to(&calm, calm.until), run_to(&crashed, crashed.until));
-    let counted = counted(&*a, &*b);
+    let calm = run("pattern raft\nseed k3f9\nuntil 3s\n");
+    let crashed = run("pattern raft\nseed k3f9\nat 1s crash n3\nuntil 3s\n");
+    let counted = counted(&*calm, &*crashed);
     let alone = of(&counted, "Without a leader");
     let [Some(calm), Some(crashed)] = alone.sides else { panic!("Raft has leaders") };
     assert_eq!(alone.unit, Unit::Time);
@@ -129,12 +128,11 @@ fn runs_of_two_patterns_first_differ_for_their_users() {
 
 #[test]
 fn a_violation_on_one_side_is_the_first_difference_of_two_patterns() {
-    let raft = scenario("pattern raft\nseed 1\nuntil 4s\n");
-    let split = scenario(
+    let raft = run("pattern raft\nseed 1\nuntil 4s\n");
+    let split = run(
         "pattern split-brain\nwithout quorum\nseed 1\nat 1s partition n0 n1 | n2 n3 n4\nuntil 4s\n",
     );
-    let (a, b) = (run_to(&raft, raft.until), run_to(&split, split.until));
-    match visible_difference(&*a, &*b) {
+    match visible_difference(&*raft, &*split) {
         Some(VisibleDifference::Violated { side, .. }) => assert_eq!(side, Side::B),
         other => panic!("{other:?}"),
     }

@@ -7,9 +7,8 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
-use super::repository::{Repository, SHOP, command, printed};
+use super::repository::{Folder, Repository, SHOP, command, printed};
 
 const ARCHIVE: &str = concat!("faultline-", env!("CARGO_PKG_VERSION"), "-x86_64-unknown-linux-gnu");
 
@@ -64,7 +63,7 @@ fn entries(yaml: &str, indent: usize) -> BTreeMap<&str, &str> {
 /// A pull request whose design has lost its idempotency key, and the runner's temporary folder.
 struct Runner {
     repository: Repository,
-    temporary: TempDir,
+    temporary: Folder,
     matrix: Value,
     /// The file of the workflow, and the id of the job.
     job: [&'static str; 2],
@@ -81,7 +80,7 @@ impl Runner {
         let head = printed(command("git", repository.path()).args(["rev-parse", "HEAD"])).1;
         let runner = Runner {
             repository,
-            temporary: tempfile::tempdir().expect("a folder"),
+            temporary: Folder::with(&[]),
             matrix: Value::Null,
             job: ["design.yml", "job"],
             head: head.trim().into(),
@@ -94,9 +93,7 @@ impl Runner {
             ("bin/sleep".into(), "#!/bin/sh\n"),
             (format!("{ARCHIVE}/faultline"), &program),
         ] {
-            let path = runner.file(&path);
-            fs::create_dir_all(path.parent().expect("a folder")).expect("it can be made");
-            fs::write(&path, text).expect("a script");
+            let path = runner.temporary.save(&path, text);
             fs::set_permissions(path, fs::Permissions::from_mode(0o755)).expect("a mode");
         }
         let pack = r#"tar -czf "$0.tar.gz" "$0" && { sha256sum "$0.tar.gz" || shasum -a 256 "$0.tar.gz"; } >"$0.tar.gz.sha256""#;
@@ -106,7 +103,7 @@ impl Runner {
         );
         let quoted =
             json!([{ "id": 1, "user": { "type": "User" }, "body": format!("{MARKER} Hi") }]);
-        fs::write(runner.file("comments.json"), quoted.to_string()).expect("a file");
+        runner.temporary.write("comments.json", &quoted.to_string());
         runner
     }
 
@@ -117,16 +114,9 @@ impl Runner {
         runner
     }
 
-    fn file(&self, name: &str) -> PathBuf {
-        self.temporary.path().join(name)
-    }
-
-    fn read(&self, name: &str) -> String {
-        fs::read_to_string(self.file(name)).unwrap_or_default()
-    }
-
     fn comments(&self) -> Vec<String> {
-        let comments: Vec<Value> = serde_json::from_str(&self.read("comments.json")).expect("JSON");
+        let comments: Vec<Value> =
+            serde_json::from_str(&self.temporary.read("comments.json")).expect("JSON");
         comments.iter().map(|it| it["body"].as_str().expect("a body").into()).collect()
     }
 
@@ -165,7 +155,7 @@ impl Runner {
         let workflow = format!("acme/shop/.github/workflows/{workflow}@refs/pull/7/merge");
         let mut log = String::new();
         let mut outcome = Some(0);
-        fs::write(self.file("summary"), "").expect("a file");
+        self.temporary.write("summary", "");
         for step in steps.split("\n    - ").skip(1) {
             let keys = entries(step, 6);
             let script = keys["run"];
@@ -175,7 +165,7 @@ impl Runner {
                 None if outcome != Some(0) => continue,
                 None => {}
             }
-            fs::write(self.file("output"), "").expect("a file");
+            self.temporary.write("output", "");
             let mut bash = command("bash", self.repository.path());
             bash.args(["--noprofile", "--norc", "-eo", "pipefail", "-c", script])
                 .env("PATH", format!("{source}/bin:{}", std::env::var("PATH").expect("a path")))
@@ -190,8 +180,8 @@ impl Runner {
                     ("GITHUB_RUN_ID", "9"),
                 ])
                 .env("GITHUB_ACTION_PATH", action())
-                .env("GITHUB_OUTPUT", self.file("output"))
-                .env("GITHUB_STEP_SUMMARY", self.file("summary"));
+                .env("GITHUB_OUTPUT", self.temporary.file("output"))
+                .env("GITHUB_STEP_SUMMARY", self.temporary.file("summary"));
             for (name, value) in entries(step, 8) {
                 bash.env(name, evaluate(value, &context));
             }
@@ -200,7 +190,9 @@ impl Runner {
             if outcome == Some(0) {
                 outcome = status;
             }
-            for (name, value) in self.read("output").lines().filter_map(|it| it.split_once('=')) {
+            for (name, value) in
+                self.temporary.read("output").lines().filter_map(|it| it.split_once('='))
+            {
                 let id = keys["id"];
                 context.insert(format!("steps.{id}.outputs.{name}"), value.into());
             }
@@ -216,7 +208,7 @@ fn one_comment_is_created_and_then_updated() {
     let (status, log) =
         runner.run(&[("paths", "my shop.faultline\r\n\n"), ("page", "https://example.org/")]);
     assert!(status == Some(1) && log.contains("::error file=my shop.faultline,line=13,"), "{log}");
-    let summary = runner.read("summary");
+    let summary = runner.temporary.read("summary");
     assert!(summary.contains("this change breaks") && summary.contains("https://example.org/#1"));
     let log = "[Log](https://example.org/acme/shop/actions/runs/9)";
     let footer = format!("` design.yml / job ` · Commit {} · {log}", runner.head);
@@ -236,7 +228,7 @@ fn a_fork_gets_the_summary_and_the_annotations() {
     let (status, log) = runner.run(&[("token", "read")]);
     assert!(status == Some(1) && log.contains("::error file="), "{log}");
     assert!(log.contains("::notice title=Faultline::The comment could not be written"), "{log}");
-    assert!(runner.read("summary").contains("this change breaks"));
+    assert!(runner.temporary.read("summary").contains("this change breaks"));
     assert_eq!(runner.comments().len(), 1);
 }
 
@@ -256,7 +248,7 @@ fn only_a_checkout_with_the_change_is_reviewed() {
     let mut runner = Runner::new();
     let refuses = |runner: &Runner, base: &str, reason: &str| {
         let (status, log) = runner.run(&[("base", base)]);
-        assert!(status == Some(2) && runner.read("summary").contains(reason), "{log}");
+        assert!(status == Some(2) && runner.temporary.read("summary").contains(reason), "{log}");
     };
     refuses(&runner, "HEAD", "compared with itself");
 
@@ -303,10 +295,10 @@ fn wrong_inputs_stop_it_with_a_sentence() {
         let (status, log) = runner.run(&[(input, value)]);
         let errors: Vec<_> = log.lines().filter(|line| line.starts_with("::error")).collect();
         assert!(status == Some(2) && errors.len() == 1 && errors[0].contains(part), "{log}");
-        assert!(runner.read("summary").contains(part));
+        assert!(runner.temporary.read("summary").contains(part));
     }
     assert!(!runner.repository.path().join("x").exists());
-    fs::write(runner.file(&format!("{ARCHIVE}.tar.gz")), "damaged").expect("a file");
+    runner.temporary.write(&format!("{ARCHIVE}.tar.gz"), "damaged");
     assert!(runner.run(&[]).1.contains("not the expected one"));
     assert_eq!(runner.comments().len(), 1);
 }
@@ -352,7 +344,7 @@ fn an_outage_is_retried_and_not_blamed_on_permissions() {
         assert!(status == Some(0) && log.contains(error) && !log.contains("permission"), "{log}");
     }
 
-    fs::write(runner.file("lose"), "").expect("a file");
+    runner.temporary.write("lose", "");
     let (_, log) = runner.run(&[]);
     assert!(!log.contains("could not be written") && runner.comments().len() == 2, "{log}");
 }

@@ -1,8 +1,7 @@
 //! `faultline compare` as users and scripts use it.
 
-use std::fs;
-
-use crate::common::program::{out, printed, refusal};
+use super::repository::Folder;
+use crate::common::program::{finding, json_rows, out, printed, refusal};
 use serde_json::Value;
 
 /// A leader in the minority, and two branches: in one the network is never repaired, in the other
@@ -25,8 +24,7 @@ until 5s
 
 #[test]
 fn differences_of_a_branch_lead_back_to_its_own_actions() {
-    let (status, text, err) = printed(&["compare", "-", "--branch", "No heal"], BRANCHED);
-    assert_eq!((status, err.as_str()), (Some(1), ""));
+    let text = finding(&["compare", "-", "--branch", "No heal"], BRANCHED);
     let beginning = "\
 A  -, which ends at 6s
 B  - (No heal), which ends at 8s
@@ -75,12 +73,10 @@ fn a_run_is_the_same_as_itself_and_as_its_own_beginning() {
 
 #[test]
 fn two_files_differ_by_seed_safeguards_and_parameters() {
-    let path = std::env::temp_dir().join(format!("faultline-compare-{}", std::process::id()));
+    let folder = Folder::with(&[]);
     let other = "pattern raft nodes=3 clients=0\nwithout majority\nseed 17\nuntil 2s\n";
-    fs::write(&path, format!("faultline 1\n{other}")).expect("a file");
-    let file = path.to_str().expect("text");
-    let (status, text, _) = printed(&["compare", "-", file], BRANCHED);
-    fs::remove_file(&path).expect("it is there");
+    let file = folder.save("other", format!("faultline 1\n{other}"));
+    let (status, text, _) = printed(&["compare", "-", &file], BRANCHED);
     assert_eq!(status, Some(1));
     let settings =
         "\nDifferent settings\n  nodes: A 5, B 3\n  majority: A on, B off\n  seed: A k3f9, B 17\n";
@@ -90,10 +86,7 @@ fn two_files_differ_by_seed_safeguards_and_parameters() {
 
 #[test]
 fn lines_of_json_say_the_same() {
-    let (status, text, _) = printed(&["compare", "-", "--branch=1", "--json"], BRANCHED);
-    assert_eq!(status, Some(1));
-    let rows: Vec<Value> =
-        text.lines().map(|line| serde_json::from_str(line).expect("an object a line")).collect();
+    let rows = json_rows(&finding(&["compare", "-", "--branch=1", "--json"], BRANCHED));
     let of = |kind: &str| rows.iter().filter(|row| row["type"] == kind).collect::<Vec<_>>();
     let names: Vec<_> = of("side").iter().map(|row| row["name"].clone()).collect();
     assert_eq!(names, ["-", "- (No heal)"]);
@@ -160,8 +153,7 @@ branch Option: No store from 0s\nload users every 200ms\n  do api.get\nservice a
 
 #[test]
 fn a_table_of_questions_and_options_is_printed_for_scripts_and_documents() {
-    let json = out(&["compare", "--what-if", "-", "--json"], WHAT_IF);
-    let cells: Vec<Value> = json.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let cells = json_rows(&out(&["compare", "--what-if", "-", "--json"], WHAT_IF));
     let tones = Vec::from_iter(cells.iter().map(|cell| cell["tone"].as_str()));
     assert_eq!(tones, [Some("harm"), Some("good"), None, Some("good")]);
     assert!(cells[1]["question"].is_null() && cells[1]["p99"].is_u64());
@@ -177,7 +169,7 @@ fn a_table_of_questions_and_options_is_printed_for_scripts_and_documents() {
 fn any_other_scenario_is_printed_with_each_change() {
     let story = "#replication/lost-write";
     let json = out(&["compare", "--what-if", story, "--json"], "");
-    let rows: Vec<Value> = json.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let rows = json_rows(&json);
     let lost = |row: &Value| row["cells"][0]["value"].as_u64().unwrap();
     let fix = rows.iter().find(|row| row["offer"].is_string()).expect("an offer");
     assert!(lost(&rows[0]) > 0 && lost(fix) == 0 && fix["cells"][0]["differs"] == true, "{json}");

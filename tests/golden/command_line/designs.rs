@@ -2,7 +2,8 @@
 
 use serde_json::Value;
 
-use crate::common::program::{BROKEN, json_rows, out, printed, refusal};
+use super::many_runs::rows;
+use crate::common::program::{BROKEN, out, printed, refusal};
 
 /// The bank is slower than the timeout, so each request is charged twice.
 const SHOP: &str = "\
@@ -20,10 +21,6 @@ edge api -> pay timeout=20ms retries=1
 promise charged at most once
 until 2s
 ";
-
-fn rows(args: &[&str], input: &str) -> Vec<Value> {
-    json_rows(&out(args, input))
-}
 
 #[test]
 fn metrics_are_the_same_alone_and_with_the_records() {

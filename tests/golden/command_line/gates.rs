@@ -2,7 +2,7 @@
 
 use faultline::{Scenario, Search};
 
-use crate::common::program::printed;
+use crate::common::program::{fenced, printed};
 
 /// Retries keep the server overloaded after any short outage.
 const STORM: &str = "\
@@ -67,10 +67,6 @@ fn check(text: &str, status: i32) -> String {
     out
 }
 
-fn fence(attributes: &str, scenario: &str) -> String {
-    format!("```faultline {attributes}\n{scenario}```\n\n")
-}
-
 #[test]
 fn a_design_fails_if_it_stays_stuck_after_its_faults() {
     let pause = "at 2s pause api\nat 4s resume api\n";
@@ -93,7 +89,7 @@ fn a_design_fails_if_it_stays_stuck_after_its_faults() {
     }
 
     let promised = format!("{STORM}promise 99% of users succeed\n{pause}until 20s\n");
-    check(&fence("expect=promise-1", &promised), 0);
+    check(&fenced("expect=promise-1", &promised), 0);
 }
 
 #[test]
@@ -110,8 +106,8 @@ fn a_design_fails_if_no_run_exercises_a_promise() {
     assert_eq!(printed(&["check", "-", "--branch", "trunk"], &branched).0, Some(0));
 
     let healthy = format!("{SHOP}until 2s\n");
-    check(&(fence("", &idle) + &fence("", &healthy)), 0);
-    check(&(fence("", &idle) + &fence("", &healthy.replace("20/s", "10/s"))), 1);
+    check(&(fenced("", &idle) + &fenced("", &healthy)), 0);
+    check(&(fenced("", &idle) + &fenced("", &healthy.replace("20/s", "10/s"))), 1);
 
     // Without promises, recovery is all there is to check, and a lasting fault excuses it.
     check(&format!("{}until 1s\n", STORM.replace("80/s", "8/s priority=low")), 1);

@@ -81,8 +81,7 @@ fn an_answer_is_recorded_unless_the_file_would_lose_something() {
 
 #[test]
 fn the_review_of_a_change_names_the_same_guess() {
-    let repository = Repository::with(&[(FILE, &DESIGN.replace("50ms", "50ms fallback"))]);
-    repository.write(FILE, DESIGN);
+    let repository = Repository::changed(FILE, &DESIGN.replace("50ms", "50ms fallback"), DESIGN);
     let (_, comment, _) = repository.review(&["--seeds", "1"]);
     assert!(comment.contains("1 design based on guesses"), "{comment}");
     assert!(comment.contains(&format!("{TITLE}. {RESERVATION}")), "{comment}");

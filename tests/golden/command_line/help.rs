@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::fs;
-use std::path::Path;
 
 use crate::common::program::{out, refusal};
+use crate::manual::pages::{assert_current, path};
 
 /// The name and summary of each command in the overview.
 pub fn commands() -> Vec<(String, String)> {
@@ -84,15 +84,7 @@ fn the_reference_is_the_help_of_all_commands() {
         let help = without_repetitions(help, &name, &mut explained);
         write!(page, "\n## {name}\n\n```text\n{help}```\n").expect("a string");
     }
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/cli.md");
-    if std::env::var_os("UPDATE_GOLDEN").is_some() {
-        fs::write(&path, &page).expect("docs/reference/cli.md can be written");
-    }
-    let is_current = fs::read_to_string(path).is_ok_and(|it| it == page);
-    assert!(
-        is_current,
-        "docs/reference/cli.md is outdated: UPDATE_GOLDEN=1 cargo test --test golden"
-    );
+    assert_current(&path("docs/reference/cli.md"), &page);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use serde_json::Value;
 use crate::common::program::{BROKEN, json_rows, out, printed, refusal};
 
 /// The output as objects, one a line.
-fn rows(args: &[&str], input: &str) -> Vec<Value> {
+pub fn rows(args: &[&str], input: &str) -> Vec<Value> {
     json_rows(&out(args, input))
 }
 

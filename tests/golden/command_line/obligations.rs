@@ -109,10 +109,9 @@ fn a_promised_recovery_has_its_own_allowance() {
 
 #[test]
 fn a_long_deadline_does_not_hide_the_loss_of_an_outbox() {
-    let repository = Repository::with(&[("mail.faultline", MAIL)]);
     let dual_write =
         MAIL.replace("joined publish", "joined; publish").replace("members ->", "api ->");
-    repository.write("mail.faultline", &dual_write);
+    let repository = Repository::changed("mail.faultline", MAIL, &dual_write);
 
     let (status, comment, _) = repository.review(&["--seeds", "1"]);
     assert_eq!(status, Some(1), "{comment}");

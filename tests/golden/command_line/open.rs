@@ -1,6 +1,5 @@
 //! The command `open`, with a stand-in for the page. The crate `open` tests the server itself.
 
-use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
 use std::process::Command;
@@ -52,20 +51,18 @@ fn a_setting_keeps_a_link_a_presentation() {
 
 #[test]
 fn a_mistake_in_a_file_is_reported_as_by_other_commands() {
-    let file = tempfile::NamedTempFile::new().expect("a file");
-    let name = file.path().to_str().expect("text");
-    fs::write(name, "faultline 1\npattern rift\n").expect("a file");
+    let folder = Folder::with(&[]);
+    let name = &folder.save("own", "faultline 1\npattern rift\n");
     assert_eq!(serve(&[name], "").1, refusal(&["run", name], ""));
-    fs::write(name, BROKEN).expect("a file");
+    folder.write("own", BROKEN);
     assert!(serve(&[name], "").1.contains("reloads when the file changes"));
 }
 
 #[test]
 fn a_block_of_a_document_is_served_and_reloaded() {
-    let file = tempfile::NamedTempFile::with_suffix(".md").expect("a file");
-    let name = file.path().to_str().expect("text");
-    fs::write(name, format!("```faultline id=a\n{BROKEN}```\n```faultline\n```\n"))
-        .expect("a file");
+    let folder = Folder::with(&[]);
+    let name =
+        folder.save("own.md", format!("```faultline id=a\n{BROKEN}```\n```faultline\n```\n"));
     assert!(serve(&[&format!("{name}#a")], "").1.contains("reloads when the file changes"));
     let other = &format!("{name}#2");
     assert_eq!(serve(&[other], "").1, refusal(&["run", other], ""));

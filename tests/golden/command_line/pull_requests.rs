@@ -169,9 +169,8 @@ fn a_new_part_is_not_blamed_for_a_promise_that_had_single_points_of_failure() {
 #[test]
 fn an_expected_violation_excuses_only_the_promises_that_break_as_written() {
     let review = |before: &str, attributes: &str, after: &str| {
-        let repository = Repository::with(&[("web.md", &document(attributes, before))]);
-        repository.write("web.md", &document(attributes, after));
-        repository.review(FEW)
+        Repository::changed("web.md", &document(attributes, before), &document(attributes, after))
+            .review(FEW)
     };
     let (status, comment, _) = review(WEB, "expect=violation", &single_api());
     assert!(status == Some(1) && !comment.contains("as expected"), "{comment}");

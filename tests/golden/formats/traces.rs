@@ -115,10 +115,8 @@ fn a_timeline_nests_its_slices_and_ends_what_it_begins() {
 #[test]
 fn spans_have_parents_in_their_own_trace_and_ids_of_their_own() {
     let mut played = Played::with_faults(4, 6);
-    let printed: Value = serde_json::from_str(&played.export("otlp", SECOND)).expect("JSON");
-    let resources = printed["resourceSpans"].as_array().expect("resources").iter();
-    let spans = resources.flat_map(|it| it["scopeSpans"][0]["spans"].as_array().expect("spans"));
-    let spans: Vec<&Value> = spans.collect();
+    let exported = spans(&played.export("otlp", SECOND));
+    let spans: Vec<&Value> = exported.iter().map(|(_, span)| span).collect();
     let text = |span: &Value, name: &str| span[name].as_str().unwrap_or_default().to_string();
     let mut places = BTreeMap::new();
     for span in &spans {
@@ -150,12 +148,8 @@ fn the_nodes_own_spans_are_exported_with_the_parents_that_they_knew() {
             "faultline 1\npattern tracing every=0ms cache_hits=0%\n{without}\
              network latency=500us\nseed 1\nat 0.1s input c0 get\nuntil 0.3s\n"
         ));
-        let printed: Value =
-            serde_json::from_str(&played.export("otlp", Time::ZERO)).expect("JSON");
-        let resources = printed["resourceSpans"].as_array().expect("resources").iter();
-        let spans =
-            resources.flat_map(|it| it["scopeSpans"][0]["spans"].as_array().expect("spans"));
-        let spans: Vec<&Value> = spans.collect();
+        let exported = spans(&played.export("otlp", Time::ZERO));
+        let spans: Vec<&Value> = exported.iter().map(|(_, span)| span).collect();
         assert_eq!(spans.len(), played.sim.spans().len());
         assert_eq!(spans.iter().filter(|it| it["parentSpanId"].is_null()).count(), roots);
         let ids: BTreeSet<&str> =

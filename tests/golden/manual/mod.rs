@@ -6,7 +6,7 @@
 mod checklist;
 mod constructs;
 mod measurements;
-mod pages;
+pub mod pages;
 mod references;
 mod tables;
 mod transcripts;

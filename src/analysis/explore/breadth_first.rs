@@ -107,11 +107,10 @@ const BATCH_WITH_THREADS: usize = 8_192;
 
 impl<'m, M: Model> BreadthFirstSearch<'m, M> {
     fn begin(model: &'m M) -> BreadthFirstSearch<'m, M> {
-        let (visited, predecessors) = (VisitedStates::empty(), Predecessors::none());
         BreadthFirstSearch {
             model,
-            visited,
-            predecessors,
+            visited: VisitedStates::empty(),
+            predecessors: Predecessors::default(),
             progress: Progress::default(),
             keeps: true,
         }

@@ -77,11 +77,6 @@ impl<P: Pattern> ClusterModel<P> {
         Ok(ClusterModel { pattern, terms, inputs })
     }
 
-    /// The action that has the same effect in a run.
-    pub fn action(&self, step: Step) -> Action {
-        self.terms.action(step, P::INFO.timers)
-    }
-
     /// The event that a stimulus is for a node that has yet to handle it.
     fn event(&self, id: NodeId, machine: &Machine<P>, stimulus: Stimulus) -> Event<'_, P> {
         match stimulus {
@@ -135,7 +130,7 @@ impl<P: Pattern> Handlers for ClusterModel<P> {
     }
 
     fn action(&self, step: Step) -> Action {
-        ClusterModel::action(self, step)
+        self.terms.action(step, P::INFO.timers)
     }
 
     fn new_machine(&self, rng: Rng) -> Arc<dyn AnyMachine> {

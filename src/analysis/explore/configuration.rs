@@ -45,23 +45,13 @@ pub struct Memory<P: Pattern> {
 }
 
 impl<P: Pattern> Machine<P> {
-    /// The timers that can expire next: the first one of each kind.
-    pub fn due(&self) -> impl Iterator<Item = P::Timer> {
-        self.timers.chunk_by(|one, other| one.kind() == other.kind()).map(|alike| alike[0])
-    }
-
-    /// Updates its fingerprint after a change.
-    pub fn update_fingerprint(&mut self) {
+    /// Ends its changes and updates its fingerprint, so that configurations can share it.
+    pub(crate) fn seal(mut self) -> Arc<dyn AnyMachine> {
         // The standard library's sort would be compiled for each pattern, and most events leave the timers in order.
         if !self.timers.is_sorted_by_key(HasKind::kind) {
             by_key(&mut self.timers, |timer| timer.kind().into());
         }
         self.print = fingerprint(&(&self.node, &self.disk, &self.timers, self.given));
-    }
-
-    /// Ends its changes, so that configurations can share it.
-    pub(crate) fn seal(mut self) -> Arc<dyn AnyMachine> {
-        self.update_fingerprint();
         Arc::new(self)
     }
 }

@@ -5,6 +5,7 @@ use super::model::Model;
 
 /// The predecessors of all states, with six bytes for each. Steps are not stored; they are computed
 /// again for a counter-example.
+#[derive(Default)]
 pub struct Predecessors {
     /// For each state the number of its predecessor; for an initial state its own number.
     before: Vec<u32>,
@@ -13,11 +14,6 @@ pub struct Predecessors {
 }
 
 impl Predecessors {
-    /// No states yet.
-    pub fn none() -> Predecessors {
-        Predecessors { before: Vec::new(), choice: Vec::new() }
-    }
-
     /// The number of states.
     pub fn len(&self) -> usize {
         self.before.len()

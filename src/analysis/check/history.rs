@@ -8,6 +8,7 @@ use std::fmt;
 use std::rc::Rc;
 
 use kernel::history as simulated;
+use kernel::order::by_key;
 
 /// A value that clients write and read.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -112,17 +113,7 @@ impl Operation {
             (Call::Transaction(accesses), _) => {
                 accesses.iter().all(|access| matches!(access, Access::Read(_)))
             }
-            (
-                Call::Write(_)
-                | Call::CompareAndSet(..)
-                | Call::Append(_)
-                | Call::Acquire
-                | Call::Release
-                | Call::Enqueue(_)
-                | Call::Dequeue
-                | Call::Add(_),
-                _,
-            ) => false,
+            _ => false,
         }
     }
 
@@ -138,16 +129,30 @@ impl Operation {
 
     /// Whether its effect, if it has one, does not depend on its response.
     pub(super) fn is_blind(&self) -> bool {
-        match self.call {
-            Call::Write(_) | Call::Append(_) | Call::Enqueue(_) | Call::Add(_) => true,
-            Call::Read
-            | Call::CompareAndSet(..)
-            | Call::Acquire
-            | Call::Release
-            | Call::Dequeue
-            | Call::Transaction(_) => false,
+        matches!(self.call, Call::Write(_) | Call::Append(_) | Call::Enqueue(_) | Call::Add(_))
+    }
+}
+
+/// The invocation or the return of an operation.
+#[derive(Clone, Copy)]
+pub(crate) struct Event {
+    pub position: u32,
+    pub returns: bool,
+    pub operation: usize,
+}
+
+/// The events of the operations that constrain the result, in order. At the same position,
+/// invocations come first.
+pub(crate) fn events(operations: &[&Operation]) -> Vec<Event> {
+    let mut events = Vec::with_capacity(2 * operations.len());
+    for (operation, it) in operations.iter().enumerate().filter(|(_, it)| it.matters()) {
+        events.push(Event { position: it.invoked, returns: false, operation });
+        if it.returned != NEVER {
+            events.push(Event { position: it.returned, returns: true, operation });
         }
     }
+    by_key(&mut events, |it| u64::from(it.position) << 1 | u64::from(it.returns));
+    events
 }
 
 /// Converts the history of a run. Positions are record ids, and operations keep their indexes.

@@ -86,11 +86,7 @@ pub fn watch_history<M: Model + Clone>(
         };
         match result {
             Some(Ok(())) => {}
-            Some(Err(Counterexample { prefix, culprit })) => {
-                let prefix = prefix.into_iter().map(|own| indexes[own]).collect();
-                let culprit = indexes[culprit];
-                return CheckResult::NotLinearizable(Counterexample { prefix, culprit });
-            }
+            Some(Err(found)) => return CheckResult::NotLinearizable(found.in_history(&indexes)),
             None => undecided.push((operations, indexes)),
         }
     }
@@ -116,8 +112,8 @@ fn search<M: Model + Clone>(
             left -= allowed;
             match search.advance(&mut allowed) {
                 SearchStatus::Found => {}
-                SearchStatus::Impossible => {
-                    return CheckResult::NotLinearizable(counterexample(&search, &indexes));
+                SearchStatus::Impossible(found) => {
+                    return CheckResult::NotLinearizable(found.in_history(&indexes));
                 }
                 SearchStatus::Open => open.push((search, indexes)),
             }
@@ -159,13 +155,13 @@ fn objects(history: &[Operation]) -> Vec<Object<'_>> {
     objects.into_values().collect()
 }
 
-fn counterexample<M: Model>(search: &LinearizationSearch<M>, indexes: &[usize]) -> Counterexample {
-    let index = |own: u32| indexes[own as usize];
-    let prefix = search.order().into_iter().map(index).collect();
-    Counterexample { prefix, culprit: search.culprit().map_or(0, index) }
-}
-
 impl Counterexample {
+    /// Replaces the indexes among the operations of one object by those in the whole history.
+    fn in_history(self, indexes: &[usize]) -> Counterexample {
+        let prefix = self.prefix.into_iter().map(|own| indexes[own]).collect();
+        Counterexample { prefix, culprit: indexes[self.culprit] }
+    }
+
     /// The last operation of the prefix that may have changed the object.
     pub fn last_change(&self, history: &[Operation]) -> Option<usize> {
         self.prefix.iter().rev().copied().find(|index| !history[*index].is_read_only())

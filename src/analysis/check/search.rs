@@ -18,7 +18,8 @@
 
 use std::collections::BTreeSet;
 
-use super::history::{Call, NEVER, Operation};
+use super::history::{Call, Event, NEVER, Operation, events};
+use super::linearizability::Counterexample;
 use super::model::Model;
 use kernel::order::by_key;
 
@@ -26,12 +27,11 @@ use kernel::order::by_key;
 const READS_AHEAD: usize = 256;
 
 /// The status of a search.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchStatus {
     /// The current path is a linearization.
     Found,
     /// There is no linearization.
-    Impossible,
+    Impossible(Counterexample),
     /// The steps are used up, and the search can be resumed.
     Open,
 }
@@ -51,7 +51,6 @@ pub struct LinearizationSearch<'a, M: Model> {
     /// The visited configurations. Each is a dead end or on the current path.
     tried: BTreeSet<Configuration<M>>,
     deepest: Deepest,
-    progress: SearchStatus,
 }
 
 /// Everything that determines how a search can continue: the frontier (the first remaining return),
@@ -94,34 +93,22 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
             before_unknown: None,
             tried: BTreeSet::new(),
             deepest: Deepest::default(),
-            progress: SearchStatus::Open,
         }
     }
 
     /// Continues for at most `steps` steps, and subtracts those that it takes.
     pub fn advance(&mut self, steps: &mut u64) -> SearchStatus {
-        while self.progress == SearchStatus::Open {
-            let Some(frontier) = self.entries.frontier() else {
-                self.progress = SearchStatus::Found;
-                break;
-            };
+        while let Some(frontier) = self.entries.frontier() {
             if *steps == 0 {
-                break;
+                return SearchStatus::Open;
             }
             *steps -= 1;
             let candidates = self.candidates();
-            self.choose(frontier, candidates);
+            if !self.choose(frontier, candidates) {
+                return SearchStatus::Impossible(self.counterexample());
+            }
         }
-        self.progress
-    }
-
-    /// The indexes of the operations in the linearization, or in the longest linearizable prefix if
-    /// none was found.
-    pub fn order(&self) -> Vec<u32> {
-        match self.progress {
-            SearchStatus::Found => self.path.iter().map(|choice| choice.taken).collect(),
-            SearchStatus::Impossible | SearchStatus::Open => self.deepest.path.clone(),
-        }
+        SearchStatus::Found
     }
 
     /// The number of completed operations in the longest linearizable prefix, and their total
@@ -132,11 +119,14 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         (returned().filter(|it| it.returned < frontier).count(), returned().count())
     }
 
-    /// The first operation that cannot be linearized, after a failed search. The longest prefix
-    /// contains everything that returned before it.
-    pub fn culprit(&self) -> Option<u32> {
-        let at = self.operations.iter().position(|it| it.returned == self.deepest.frontier);
-        at.filter(|_| self.progress == SearchStatus::Impossible).map(|at| at as u32)
+    /// The dead end that got furthest, after a failed search.
+    fn counterexample(&self) -> Counterexample {
+        let Deepest { frontier, path, .. } = &self.deepest;
+        let culprit = self.operations.iter().position(|operation| operation.returned == *frontier);
+        Counterexample {
+            prefix: path.iter().map(|id| *id as usize).collect(),
+            culprit: culprit.expect("a frontier is the return of an operation"),
+        }
     }
 
     /// The operations that can be taken next, the best one last.
@@ -187,24 +177,19 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
     }
 
     /// Takes the first candidate that leads to a new configuration, or backtracks if there is none.
-    fn choose(&mut self, frontier: u32, mut candidates: Vec<u32>) {
-        let mut frontier = frontier;
+    /// Returns false if no choice is left to undo.
+    fn choose(&mut self, mut frontier: u32, mut candidates: Vec<u32>) -> bool {
         loop {
             while let Some(id) = candidates.pop() {
                 if let Some(state) = self.after(id)
                     && self.take(id, frontier, state, &mut candidates)
                 {
-                    return;
+                    return true;
                 }
             }
             self.deepest.record(frontier, &self.path);
-            match self.undo() {
-                Some(choice) => (frontier, candidates) = (choice.frontier, choice.others),
-                None => {
-                    self.progress = SearchStatus::Impossible;
-                    return;
-                }
-            }
+            let Some(choice) = self.undo() else { return false };
+            (frontier, candidates) = (choice.frontier, choice.others);
         }
     }
 
@@ -281,7 +266,6 @@ impl Deepest {
 
 /// The invocations and returns of the remaining operations, in order. It is a doubly linked list,
 /// so that an operation is removed and restored in constant time.
-#[derive(Default)]
 struct Entries {
     all: Vec<Entry>,
     /// The indexes of each operation's invocation and return.
@@ -301,25 +285,16 @@ const NO_ENTRY: u32 = u32::MAX;
 
 impl Entries {
     fn of(operations: &[&Operation]) -> Entries {
-        let mut order: Vec<(u32, bool, u32)> = Vec::with_capacity(2 * operations.len());
-        for (operation, id) in operations.iter().zip(0..).filter(|(it, _)| it.matters()) {
-            order.push((operation.invoked, false, id));
-            if operation.returned != NEVER {
-                order.push((operation.returned, true, id));
-            }
-        }
-        by_key(&mut order, |(position, returns, _)| {
-            u64::from(*position) << 1 | u64::from(*returns)
-        });
         // The first entry is a sentinel, and is never removed.
         let head = Entry { operation: 0, position: 0, returns: false, before: 0, after: NO_ENTRY };
         let mut entries =
             Entries { all: vec![head], indexes: vec![(NO_ENTRY, NO_ENTRY); operations.len()] };
-        for (position, returns, operation) in order {
+        for Event { position, returns, operation } in events(operations) {
             let index = entries.all.len() as u32;
-            let indexes = &mut entries.indexes[operation as usize];
+            let indexes = &mut entries.indexes[operation];
             *(if returns { &mut indexes.1 } else { &mut indexes.0 }) = index;
             entries.all[index as usize - 1].after = index;
+            let operation = operation as u32;
             let entry = Entry { operation, position, returns, before: index - 1, after: NO_ENTRY };
             entries.all.push(entry);
         }

@@ -8,8 +8,8 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 
-use super::{Event, Prefix, events};
-use crate::history::{Call, NEVER, Operation, Outcome, Value};
+use super::Prefix;
+use crate::history::{Call, Event, NEVER, Operation, Outcome, Value, events};
 use crate::linearizability::Counterexample;
 
 /// The operations on one value.

@@ -6,8 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use super::{Event, Prefix, events};
-use crate::history::{Call, Operation, Outcome, Value};
+use super::Prefix;
+use crate::history::{Call, Event, Operation, Outcome, Value, events};
 use crate::linearizability::Counterexample;
 
 /// An operation, with its elements replaced by indexes.

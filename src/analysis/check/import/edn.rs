@@ -13,9 +13,7 @@ use std::collections::BTreeMap;
 
 use clojure_reader::edn::Edn;
 
-use super::pairing::{
-    Completion, Event, History, Kind, Pairing, Recorded, UNNUMBERED, invocation_lines,
-};
+use super::pairing::{Completion, Event, History, Kind, Pairing, Recorded, UNNUMBERED};
 use super::{forms, keys, words};
 use crate::history::{Access, Call, NEVER, Operation, Outcome, Value};
 
@@ -155,7 +153,6 @@ fn key_and_value(key: &Edn, value: &Edn) -> Result<(Value, Value), String> {
 }
 
 pub(super) fn read_as(recorded: Vec<Recorded>, dialect: &Dialect) -> Result<History, String> {
-    let lines = invocation_lines(&recorded)?;
     let of_sets = recorded.iter().any(|it| it.f == "add");
     let enqueues_nil = recorded.iter().any(|it| {
         it.f == "enqueue"
@@ -163,16 +160,12 @@ pub(super) fn read_as(recorded: Vec<Recorded>, dialect: &Dialect) -> Result<Hist
             && matches!(it.told, Completion::Ok(Value::Nil) | Completion::Unknown)
     });
     let nil_means_empty = of_sets || (!enqueues_nil && recorded.iter().any(|it| it.f == "dequeue"));
-    let operation = |it: Recorded| {
-        let line = it.line;
-        meaning(it, dialect, nil_means_empty).map_err(|reason| format!("line {line}: {reason}"))
-    };
-    let mut operations = recorded.into_iter().map(operation).collect::<Result<Vec<_>, _>>()?;
-    let initial = match &dialect.initial {
-        Value::Nil => no_value(&mut operations),
+    let mut history = History::interpret(recorded, |it| meaning(it, dialect, nil_means_empty))?;
+    history.initial = match &dialect.initial {
+        Value::Nil => no_value(&mut history.operations),
         initial => initial.clone(),
     };
-    Ok(History { operations, lines, initial })
+    Ok(history)
 }
 
 /// How a history spells the value of an object that was never written. Reads that found no list or set become reads of
@@ -228,13 +221,7 @@ fn meaning(
                 call = Call::Transaction(accesses);
                 Outcome::Done(Value::List(seen))
             }
-            Call::Write(_)
-            | Call::CompareAndSet(..)
-            | Call::Append(_)
-            | Call::Acquire
-            | Call::Release
-            | Call::Enqueue(_)
-            | Call::Add(_) => {
+            _ => {
                 // The completion may contain arguments that the invocation left out.
                 call = words::call(&f, if told == Value::Nil { &asked } else { &told })?;
                 Outcome::Done(Value::Nil)

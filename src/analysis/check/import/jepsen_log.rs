@@ -5,7 +5,7 @@
 //! read of nil saw an empty register, which is the initial state. An operation that timed out may
 //! have taken effect, even if the log says that it failed.
 
-use super::pairing::{Completion, Event, History, Kind, Pairing, Recorded, invocation_lines};
+use super::pairing::{Completion, Event, History, Kind, Pairing, Recorded};
 use super::{forms, words};
 use crate::history::{Call, NEVER, Operation, Outcome, Value};
 
@@ -19,14 +19,7 @@ pub fn read(text: &str) -> Result<History, String> {
             None => {}
         }
     }
-    let recorded = pairing.end()?;
-    let lines = invocation_lines(&recorded)?;
-    let operation = |it: Recorded| {
-        let line = it.line;
-        meaning(it).map_err(|reason| format!("line {line}: {reason}"))
-    };
-    let operations = recorded.into_iter().map(operation).collect::<Result<_, _>>()?;
-    Ok(History { operations, lines, initial: Value::Nil })
+    History::interpret(pairing.end()?, meaning)
 }
 
 /// The process id that stands for the nemesis.

@@ -3,7 +3,7 @@
 //! The history of a single object whose values are pairs looks the same, except for its reads: they
 //! are invoked with `[key nil]` if there are keys, and with nil otherwise.
 
-use super::pairing::{Completion, Recorded, is_transaction};
+use super::pairing::{Completion, Recorded, is_transaction, pair};
 use crate::history::Value;
 
 /// Moves the keys out of the values if the history can mean nothing else: all values are pairs, and
@@ -52,14 +52,4 @@ fn split_values(recorded: &mut [Recorded]) -> Result<(), String> {
         }
     }
     Ok(())
-}
-
-fn pair(value: &Value) -> Option<(&Value, &Value)> {
-    match value {
-        Value::List(values) => match values.as_slice() {
-            [key, value] => Some((key, value)),
-            _ => None,
-        },
-        _ => None,
-    }
 }

@@ -162,14 +162,25 @@ impl Pairing {
     }
 }
 
-/// The line of each operation's invocation. Fails if one has none, because linearizability needs
-/// it.
-pub(super) fn invocation_lines(recorded: &[Recorded]) -> Result<Vec<usize>, String> {
-    let line = |it: &Recorded| match it.invoked {
-        NEVER => Err(without_invocation(it.line, it.process)),
-        _ => Ok(it.line),
-    };
-    recorded.iter().map(line).collect()
+impl History {
+    /// Gives each recorded operation its meaning in a format. Fails if one has no invocation, because
+    /// linearizability needs it.
+    pub(super) fn interpret(
+        recorded: Vec<Recorded>,
+        meaning: impl Fn(Recorded) -> Result<Operation, String>,
+    ) -> Result<History, String> {
+        if let Some(lone) = recorded.iter().find(|operation| operation.invoked == NEVER) {
+            return Err(without_invocation(lone.line, lone.process));
+        }
+
+        let lines = recorded.iter().map(|operation| operation.line).collect();
+        let interpret = |operation: Recorded| {
+            let line = operation.line;
+            meaning(operation).map_err(|reason| format!("line {line}: {reason}"))
+        };
+        let operations = recorded.into_iter().map(interpret).collect::<Result<_, _>>()?;
+        Ok(History { operations, lines, initial: Value::Nil })
+    }
 }
 
 fn without_invocation(line: usize, process: u64) -> String {
@@ -237,15 +248,18 @@ impl Recorded {
         let open = matches!(&self.asked, Value::List(asked) if asked.last() == Some(&Value::Nil));
         match self.f.as_str() {
             _ if is_transaction(&self.asked) => fits(&self.asked, told),
-            "read" | "get" | "dequeue" => !open || !is_pair(told) || fits(&self.asked, told),
+            "read" | "get" | "dequeue" => !open || pair(told).is_none() || fits(&self.asked, told),
             // A completion need not repeat the value.
             _ => *told == Value::Nil || fits(&self.asked, told),
         }
     }
 }
 
-fn is_pair(value: &Value) -> bool {
-    matches!(value, Value::List(values) if values.len() == 2)
+/// The elements of a list of two.
+pub(super) fn pair(value: &Value) -> Option<(&Value, &Value)> {
+    let Value::List(values) = value else { return None };
+    let [first, second] = values.as_slice() else { return None };
+    Some((first, second))
 }
 
 /// Whether two values are equal wherever the first one is specified.

@@ -1,5 +1,6 @@
 //! The names of operations, which all formats share.
 
+use super::pairing::pair;
 use crate::history::{Access, Call, Value};
 
 /// Parses a call from its name and its value.
@@ -8,11 +9,9 @@ pub fn call(name: &str, given: &Value) -> Result<Call, String> {
     Ok(match name {
         "read" | "get" => Call::Read,
         "write" | "put" => Call::Write(value()),
-        "cas" => match given {
-            Value::List(values) if values.len() == 2 => {
-                Call::CompareAndSet(values[0].clone(), values[1].clone())
-            }
-            _ => {
+        "cas" => match pair(given) {
+            Some((old, new)) => Call::CompareAndSet(old.clone(), new.clone()),
+            None => {
                 return Err(format!("compare-and-set takes two values in brackets, not “{given}”"));
             }
         },

@@ -128,25 +128,6 @@ impl<M: Model> OnlineChecker<M> {
     pub fn gave_up(&self) -> bool {
         self.objects.iter().any(|(_, object)| object.is_none())
     }
-
-    /// Checks the response to an operation.
-    fn check_response(
-        &mut self,
-        id: OpId,
-        operation: &simulated::Operation,
-    ) -> Result<(), CheckFailure> {
-        let Some(slot) = self.objects.get_mut(&operation.call.key()) else { return Ok(()) };
-        let Some(object) = slot else { return Ok(()) };
-        let result =
-            object.record_response(id, operation).and_then(|()| object.settle(&self.model));
-        let Err((culprit, failure)) = result else { return Ok(()) };
-        let verdict = match failure {
-            Failure::TooMany => Ok(()),
-            Failure::Impossible => Err(object.explain(&self.model, culprit, operation)),
-        };
-        *slot = None;
-        verdict
-    }
 }
 
 impl<M: Model + Clone + Debug + 'static> HistoryChecker for OnlineChecker<M> {
@@ -164,7 +145,17 @@ impl<M: Model + Clone + Debug + 'static> HistoryChecker for OnlineChecker<M> {
     }
 
     fn complete(&mut self, id: OpId, operation: &simulated::Operation) -> Result<(), CheckFailure> {
-        self.check_response(id, operation)
+        let Some(slot) = self.objects.get_mut(&operation.call.key()) else { return Ok(()) };
+        let Some(object) = slot else { return Ok(()) };
+        let result =
+            object.record_response(id, operation).and_then(|()| object.settle(&self.model));
+        let Err((culprit, failure)) = result else { return Ok(()) };
+        let verdict = match failure {
+            Failure::TooMany => Ok(()),
+            Failure::Impossible => Err(object.explain(&self.model, culprit, operation)),
+        };
+        *slot = None;
+        verdict
     }
 
     fn undecided(&self) -> Option<String> {

@@ -151,27 +151,24 @@ impl KeyState {
     fn read_your_writes(&self, shown: &List) -> Result<(), CheckFailure> {
         let session = self.sessions.get(&shown.read.client);
         let own = session.map_or(&[][..], |session| &session.own);
-        match own.iter().find(|write| shown.position(**write).is_none()) {
-            None => Ok(()),
-            Some(missing) => {
-                let Write { value, invoked, .. } = self.writes[*missing];
-                let reason = format!("{shown}, although the same session had written {value}");
-                Err(CheckFailure { why: reason, blame: vec![invoked, shown.read.invoked] })
-            }
-        }
+        let Some(missing) = own.iter().find(|write| shown.position(**write).is_none()) else {
+            return Ok(());
+        };
+        let Write { value, invoked, .. } = self.writes[*missing];
+        let reason = format!("{shown}, although the same session had written {value}");
+        Err(CheckFailure { why: reason, blame: vec![invoked, shown.read.invoked] })
     }
 
     fn monotonic_reads(&self, shown: &List) -> Result<(), CheckFailure> {
         let session = self.sessions.get(&shown.read.client);
         let seen = session.map_or(&[][..], |session| &session.seen);
-        match seen.iter().find(|(write, _)| shown.position(*write).is_none()) {
-            None => Ok(()),
-            Some((missing, by)) => {
-                let Write { value, invoked, .. } = self.writes[*missing];
-                let reason = format!("{shown}, although the same session had seen {value}");
-                Err(CheckFailure { why: reason, blame: vec![invoked, *by, shown.read.invoked] })
-            }
-        }
+        let Some((missing, by)) = seen.iter().find(|(write, _)| shown.position(*write).is_none())
+        else {
+            return Ok(());
+        };
+        let Write { value, invoked, .. } = self.writes[*missing];
+        let reason = format!("{shown}, although the same session had seen {value}");
+        Err(CheckFailure { why: reason, blame: vec![invoked, *by, shown.read.invoked] })
     }
 
     fn monotonic_writes(&self, shown: &List) -> Result<(), CheckFailure> {

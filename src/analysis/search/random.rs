@@ -139,11 +139,6 @@ impl RandomSearch {
         self
     }
 
-    /// The seeds that have not been tried yet.
-    pub fn left(&self) -> Range<u64> {
-        self.seeds.clone()
-    }
-
     /// Tries one seed, which need not be in the range.
     pub fn trial(&self, seed: u64) -> Trial {
         self.observed_trial(seed, &mut |_, _, _| {})

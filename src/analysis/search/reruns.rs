@@ -91,14 +91,9 @@ impl RerunAnalysis {
 
 /// The two successive times between which the rate rises most; `None` if it never rises.
 pub fn steepest_rise(rates: &[ViolationRate]) -> Option<[ViolationRate; 2]> {
-    let rise = |[before, after]: [ViolationRate; 2]| after.broken.saturating_sub(before.broken);
-    let mut jump: Option<[ViolationRate; 2]> = None;
-    for (before, after) in rates.iter().zip(rates.iter().skip(1)) {
-        if rise([*before, *after]) > jump.map_or(0, rise) {
-            jump = Some([*before, *after]);
-        }
-    }
-    jump
+    let rise = |[before, after]: &[ViolationRate; 2]| after.broken.saturating_sub(before.broken);
+    // Of equal rises, the first one counts.
+    rates.array_windows().copied().rev().max_by_key(rise).filter(|pair| rise(pair) > 0)
 }
 
 /// Runs to the end and returns the first violation of the property with this id, or of any that the

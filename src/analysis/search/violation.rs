@@ -42,7 +42,7 @@ pub fn check_scenario(scenario: &Scenario, only: Option<&str>) -> CheckReport {
     let Ok(mut sim) = scenario.start() else { return CheckReport::default() };
     sim.check_only();
     let stopped = sim.seek(scenario.until).is_err();
-    check_run(sim.as_ref(), only, stopped)
+    check_properties(sim.as_ref(), sim.properties(), only, stopped)
 }
 
 /// Runs to a time, and then until all work that is pending at that time has completed or is stuck,
@@ -69,12 +69,7 @@ const STEP: Duration = Duration::millis(100);
 /// The most by which a run is extended. Allowances grow with parameters, and can be hours long.
 const EXTENSION: Duration = Duration::secs(600);
 
-/// Checks the properties of a run up to its cursor.
-pub(crate) fn check_run(sim: &dyn Sim, only: Option<&str>, stopped: bool) -> CheckReport {
-    check_properties(sim, sim.properties(), only, stopped)
-}
-
-/// The same for properties that were already assessed.
+/// Checks the properties that a run has at its cursor.
 pub(crate) fn check_properties(
     sim: &dyn Sim,
     properties: Vec<PropertyFrame>,

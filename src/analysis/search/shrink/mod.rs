@@ -77,7 +77,6 @@ pub struct Progress {
 }
 
 /// What a pass proposes.
-#[allow(clippy::large_enum_variant, reason = "one at a time, made to be taken apart")]
 enum Variation {
     /// A scenario to run.
     Try(Box<Scenario>),
@@ -315,10 +314,10 @@ impl Shrink {
             sim.check_only();
             // Unlike a stuck property, a loss happens in an event of a node, which a variation may delay.
             let is_loss = self.best.violation.node.is_some();
-            let stopped = sim.seek(if is_loss { self.horizon } else { scenario.until }).is_err();
-            let report = violation::check_run(sim, Some(property), stopped);
-            let violation =
-                report.violations.into_iter().find(|found| !is_loss || found.node.is_some())?;
+            // A run that reaches a limit is checked up to there.
+            let _ = sim.seek(if is_loss { self.horizon } else { scenario.until });
+            let violation = violation::violation_of(sim, property)
+                .filter(|found| !is_loss || found.node.is_some())?;
             let (requests, records) = requests(scenario, violation.at);
             self.spend(records.into());
             return Some(Case {

@@ -89,23 +89,7 @@ fn text_length(action: &Action, names: &Names) -> usize {
         Action::Shape(link, _) => usize::from(link.both),
         // Longer than a crash, which is the simpler fault.
         Action::Wipe(_) => 2,
-        Action::Crash(_)
-        | Action::Restart(_)
-        | Action::Pause(_)
-        | Action::Resume(_)
-        | Action::Partition(_)
-        | Action::Heal(_)
-        | Action::Drop(_)
-        | Action::Delay(..)
-        | Action::Input(..)
-        | Action::Slow(..)
-        | Action::Clock(..)
-        | Action::Duplicate(_)
-        | Action::Deliver(_)
-        | Action::Fire(..)
-        | Action::Clog(_)
-        | Action::Unclog(_)
-        | Action::Swizzle(..) => 0,
+        _ => 0,
     };
     let text = syntax::write(action, names);
     // Round numbers are easier to read.

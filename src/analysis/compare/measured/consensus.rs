@@ -49,6 +49,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
         },
     ],
     has: |pattern| pattern.info.family == "Consensus" && Contender::of(pattern).is_ok(),
+    conclude,
 };
 
 const LATENCY: Column = Column::time(
@@ -91,7 +92,7 @@ const CATCH_UP: Column = Column::count(
 );
 
 /// The closing sentence.
-pub fn conclude(results: &Results) -> String {
+fn conclude(results: &Results) -> String {
     format!(
         "With equal clusters and timeouts a request takes {} and the median failover {}, and the write of a stale leader is \
          accepted {}.",

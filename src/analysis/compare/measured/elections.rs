@@ -24,6 +24,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
               or a majority can reject a write, and only accepted writes count.",
     columns: &[CANDIDATES, FAILOVER, MESSAGES, PARTITION, PAUSE, STALE],
     has: |pattern| Contender::of(pattern).is_ok(),
+    conclude,
 };
 
 /// The column that both tables of leaders begin with.
@@ -79,7 +80,7 @@ pub const STALE: Column = Column::runs(
 );
 
 /// The closing sentence.
-pub fn conclude(results: &Results) -> String {
+fn conclude(results: &Results) -> String {
     format!(
         "With equal timeouts the median failover takes {}, two nodes write concurrently {}, and the delayed write of a \
          stale leader gets through {}.",

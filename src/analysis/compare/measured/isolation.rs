@@ -83,6 +83,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
         "c0 get where value>25; c1 get where value>25; c0 put z=30; c1 put w=42; c0 commit; c1 commit";
     },
     has: |pattern| pattern.info.id == "isolation",
+    conclude,
 };
 
 /// Runs an interleaving. Its value is the time at which the anomaly with this code is complete.
@@ -113,7 +114,7 @@ fn cell(
 }
 
 /// The closing sentence.
-pub fn conclude(results: &Results) -> String {
+fn conclude(results: &Results) -> String {
     let levels = results.columns.iter().take_while(|it| it.title == results.columns[0].title);
     let allowed = |level: &Column| {
         let cells = results.columns.iter().zip(results.cells);

@@ -49,6 +49,8 @@ pub struct ComparisonTable {
     pub columns: &'static [Column],
     /// Whether a pattern has a row.
     pub has: fn(&Entry) -> bool,
+    /// Writes its closing sentence.
+    conclude: fn(&Results) -> String,
 }
 
 /// A column: something that can be measured in a run of each pattern.
@@ -132,28 +134,12 @@ pub const TABLES: &[ComparisonTable] = &[
     consistency::TABLE,
 ];
 
-/// The function that writes the conclusion of each table.
-const CONCLUSIONS: [fn(&Results) -> String; TABLES.len()] = [
-    elections::conclude,
-    consensus::conclude,
-    transactions::conclude,
-    sagas::conclude,
-    isolation::conclude,
-    limiters::conclude,
-    jitter::conclude,
-    bulkheads::conclude,
-    idempotency::conclude,
-    partitioning::conclude,
-    consistency::conclude,
-];
-
 impl ComparisonTable {
     /// Summarises the cells, which are given row by row, in one sentence; `None` if some are
     /// missing.
     pub fn conclusion(&self, rows: &[&Entry], cells: &[Summary]) -> Option<String> {
-        let (_, conclude) = TABLES.iter().zip(CONCLUSIONS).find(|(it, _)| it.id == self.id)?;
         let is_complete = !rows.is_empty() && cells.len() == rows.len() * self.columns.len();
-        is_complete.then(|| conclude(&Results { columns: self.columns, rows, cells }))
+        is_complete.then(|| (self.conclude)(&Results { columns: self.columns, rows, cells }))
     }
 }
 

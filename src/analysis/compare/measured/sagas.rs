@@ -16,6 +16,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
               begins at a random moment of the saga, and lasts 10 s. Times are measured from the client's request.",
     columns: COLUMNS,
     has: |pattern| Subject::of(SUBJECTS, pattern).is_some(),
+    conclude,
 };
 
 /// The columns in the brackets, and then each measure for two to six services.
@@ -136,7 +137,7 @@ const STALE: Column = Column::runs(
 );
 
 /// The closing sentence.
-pub fn conclude(results: &Results) -> String {
+fn conclude(results: &Results) -> String {
     format!(
         "A saga takes {} and needs {} messages; when the hub crashes the median time half done is {}, and stale \
          messages break atomicity {}.",

@@ -33,6 +33,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
         KINDS,
     ],
     has: |pattern| Subject::of(SUBJECTS, pattern).is_some(),
+    conclude,
 };
 
 const DECISION: Column = Column::time(
@@ -134,7 +135,7 @@ const KINDS: Column = Column::count(
 .exact();
 
 /// The closing sentence.
-pub fn conclude(results: &Results) -> String {
+fn conclude(results: &Results) -> String {
     format!(
         "When the coordinator crashes, the median lock time is {} and half a transaction is visible {}, while a \
          partition or a stale coordinator breaks atomicity {}. Dirty reads occur {}, and commits per second range {}.",

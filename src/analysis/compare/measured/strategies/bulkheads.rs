@@ -15,6 +15,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
               take 20 to 60 ms, and a bounded queue has one place for each thread.",
     columns: &columns::<{ MEASURES.len() * STRATEGIES.len() }>(MEASURES, STRATEGIES),
     has: |pattern| pattern.info.id == PATTERN,
+    conclude,
 };
 
 const STRATEGIES: &[Strategy] = &[
@@ -77,7 +78,7 @@ fn burst(experiment: &mut Experiment) -> Value {
     Ok(Some(served(&requests(&*experiment.run(1_000)?))))
 }
 
-pub fn conclude(results: &Results) -> String {
+fn conclude(results: &Results) -> String {
     format!(
         "Of 60 payments during the hang, the shop serves {}. Of a burst of 20, it serves {}.",
         results.spread_of("Hang: payments served"),

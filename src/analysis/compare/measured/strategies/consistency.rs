@@ -18,6 +18,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
               reads each write back; another reads within 300 ms of the start of each write.",
     columns: &columns::<{ MEASURES.len() * MODELS_PER_PATTERN }>(MEASURES, STRATEGIES),
     has: |pattern| STRATEGIES.iter().any(|strategy| strategy.pattern == pattern.info.id),
+    conclude,
 };
 
 const STRATEGIES: &[Strategy] = &[
@@ -173,7 +174,7 @@ fn in_minority(experiment: &mut Experiment, access: Access) -> Value {
     Ok(Some(served(&requests)))
 }
 
-pub fn conclude(results: &Results) -> String {
+fn conclude(results: &Results) -> String {
     format!(
         "A write takes {}. Stale reads range {}.",
         results.spread_of("Write latency"),

@@ -16,6 +16,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
               take 5 ms, the work 30 ms, and keys and message ids are kept for 2 s.",
     columns: &columns::<{ MEASURES.len() * STRATEGIES.len() }>(MEASURES, STRATEGIES),
     has: |pattern| pattern.info.id == PATTERN,
+    conclude,
 };
 
 const STRATEGIES: &[Strategy] = &[
@@ -122,7 +123,7 @@ fn charges(sim: &dyn Sim) -> Option<u64> {
     })
 }
 
-pub fn conclude(results: &Results) -> String {
+fn conclude(results: &Results) -> String {
     format!(
         "After a late retry, the charges range {}. Under contention, a payment takes {}.",
         results.spread_of("Charges, late retry"),

@@ -19,6 +19,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
               a base of 10 ms up to 2 s. Additive jitter adds up to 100 ms.",
     columns: &columns::<{ MEASURES.len() * STRATEGIES.len() }>(MEASURES, STRATEGIES),
     has: |pattern| pattern.info.id == PATTERN,
+    conclude,
 };
 
 const STRATEGIES: &[Strategy] = &[
@@ -108,7 +109,7 @@ fn last_success(sim: &dyn Sim) -> Option<u64> {
     latency(&calls, LONGEST).filter(|_| served(&calls) == CLIENTS)
 }
 
-pub fn conclude(results: &Results) -> String {
+fn conclude(results: &Results) -> String {
     format!(
         "After an outage, the peak of retries ranges {}. Under contention, the last client needs {}.",
         results.spread_of("Outage: peak"),

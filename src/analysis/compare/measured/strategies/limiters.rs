@@ -19,6 +19,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
               after an idle period, or random arrivals below the limit.",
     columns: &columns::<{ MEASURES.len() * STRATEGIES.len() }>(MEASURES, STRATEGIES),
     has: |pattern| pattern.info.id == PATTERN,
+    conclude,
 };
 
 const STRATEGIES: &[Strategy] = &[
@@ -113,7 +114,7 @@ fn decisions(experiment: &mut Experiment, until: u64) -> Result<Decisions, Strin
     Ok(decisions)
 }
 
-pub fn conclude(results: &Results) -> String {
+fn conclude(results: &Results) -> String {
     format!(
         "The busiest second admits {}. Rejections below the limit range {}.",
         results.spread_of("Peak in 1 s"),

@@ -18,6 +18,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
               the balance of a hash is largely chance. The directory starts as ranges.",
     columns: &columns::<{ MEASURES.len() * STRATEGIES.len() }>(MEASURES, STRATEGIES),
     has: |pattern| pattern.info.id == PATTERN,
+    conclude,
 };
 
 const STRATEGIES: &[Strategy] = &[
@@ -129,7 +130,7 @@ fn largest_share(owners: &[NodeId]) -> Option<u64> {
     owners.iter().map(|shard| owners.iter().filter(|other| *other == shard).count() as u64).max()
 }
 
-pub fn conclude(results: &Results) -> String {
+fn conclude(results: &Results) -> String {
     format!(
         "On the way to eight shards, the moves range {}. After one of four leaves, the largest holds {}.",
         results.spread_of("Join: keys moved"),

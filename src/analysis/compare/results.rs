@@ -1,6 +1,8 @@
 //! Compares the results of two runs: the status of properties, and the answers to clients.
 
 use super::union;
+use kernel::history::{Call, Outcome};
+use kernel::ids::RecordId;
 use run::Sim;
 use run::assessment::Assessment;
 use run::frame::PropertyStatus;
@@ -44,38 +46,40 @@ fn alike(a: &PropertyStatus, b: &PropertyStatus) -> bool {
 
 /// The operations with different requests or answers, up to the cursors.
 pub fn answer_differences(a: &dyn Sim, b: &dyn Sim) -> Vec<AnswerDifference> {
-    let clients = union(a.names(), b.names()).into_iter();
-    clients
-        .flat_map(|client| {
-            let [a, b] = [a, b].map(|sim| operations(sim, &client));
-            let count = a.len().max(b.len());
-            let pairs =
-                (0..count).map(move |at| (at + 1, [a.get(at).cloned(), b.get(at).cloned()]));
-            let different = pairs.filter(|(_, [a, b])| a != b);
-            different
-                .map(move |(number, sides)| AnswerDifference {
+    let mut differences = Vec::new();
+    for client in union(a.names(), b.names()) {
+        let texts = [a, b].map(|sim| Vec::from_iter(operations(sim, &client).map(describe)));
+        for index in 0..texts[0].len().max(texts[1].len()) {
+            let sides = texts.each_ref().map(|texts| texts.get(index).cloned());
+            if sides[0] != sides[1] {
+                differences.push(AnswerDifference {
                     client: client.clone(),
-                    number,
+                    number: index + 1,
                     sides,
-                })
-                .collect::<Vec<_>>()
-        })
-        .collect()
+                });
+            }
+        }
+    }
+    differences
 }
 
-/// The operations of a client up to the cursor, as text.
-fn operations(sim: &dyn Sim, client: &str) -> Vec<String> {
+/// The request of an operation, and its answer if it has one.
+type Exchange<'a> = (&'a Call, Option<&'a (RecordId, Outcome)>);
+
+/// The operations of a client up to the cursor.
+pub fn operations<'a>(sim: &'a dyn Sim, client: &str) -> impl Iterator<Item = Exchange<'a>> {
     let known = sim.position();
-    let of_client = sim.history().iter().filter(|operation| {
+    let of_client = sim.history().iter().filter(move |operation| {
         operation.invoked.0 < known && sim.names().of(operation.client) == client
     });
-    of_client
-        .map(|operation| {
-            let answer = operation.answer.as_ref().filter(|(record, _)| record.0 < known);
-            match answer {
-                Some((_, outcome)) => format!("{}: {outcome}", operation.call),
-                None => format!("{}: no response yet", operation.call),
-            }
-        })
-        .collect()
+    of_client.map(move |operation| {
+        (&operation.call, operation.answer.as_ref().filter(|(record, _)| record.0 < known))
+    })
+}
+
+fn describe((call, answer): Exchange) -> String {
+    match answer {
+        Some((_, outcome)) => format!("{call}: {outcome}"),
+        None => format!("{call}: no response yet"),
+    }
 }

@@ -2,6 +2,7 @@
 //! see counts: violated properties, and answers to clients.
 
 use super::Side;
+use super::results::operations;
 use kernel::history::Outcome;
 use kernel::record::EventKind;
 use kernel::time::Time;
@@ -77,9 +78,8 @@ fn first_answer_difference(a: &dyn Sim, b: &dyn Sim) -> Option<VisibleDifference
         // If a client has no operation in one run, the answers cannot be compared.
         let pairs = ours.iter().zip(&theirs).enumerate();
         let different = pairs.filter(|(_, (a, b))| a.1 != b.1).map(|(index, (a, b))| {
-            let at = a.0.min(b.0);
             VisibleDifference::Answered {
-                at,
+                at: a.0.min(b.0),
                 client: client.clone(),
                 number: index + 1,
                 sides: [a.1, b.1],
@@ -93,18 +93,11 @@ fn first_answer_difference(a: &dyn Sim, b: &dyn Sim) -> Option<VisibleDifference
 
 /// The results of a client's operations up to the cursor, with their times.
 fn answers(sim: &dyn Sim, client: &str) -> Vec<(Time, &'static str)> {
-    let (known, records) = (sim.position(), sim.records());
-    let of_client = sim.history().iter().filter(|operation| {
-        operation.invoked.0 < known && sim.names().of(operation.client) == client
+    let answers = operations(sim, client).map(|(_, answer)| match answer {
+        Some((record, outcome)) => (sim.records()[record.index()].at, word(outcome)),
+        None => (Time::NEVER, "no response yet"),
     });
-    let first_answer_difference = of_client.map(|operation| {
-        let answer = operation.answer.as_ref().filter(|(record, _)| record.0 < known);
-        match answer {
-            Some((record, outcome)) => (records[record.index()].at, word(outcome)),
-            None => (Time::NEVER, "no response yet"),
-        }
-    });
-    first_answer_difference.collect()
+    answers.collect()
 }
 
 fn word(outcome: &Outcome) -> &'static str {

@@ -2,7 +2,6 @@
 //! kept if they fit. A longer run discards them, and has only the figures that need none.
 
 use crate::spread::{self, SeedRun};
-use crate::statistics::{RunMetric, counts_without_records};
 use kernel::ids::Seed;
 use kernel::limits::{FORGOTTEN_MAX, RECORDS_MAX};
 use kernel::time::Time;
@@ -34,14 +33,7 @@ pub fn run(scenario: &Scenario, seed: u64, records: Option<u32>) -> Result<SeedR
     scenario.setup.seed = Seed(seed);
     let end = scenario.end();
     let report = |sim: &dyn Sim, ending: Ending, has_records: bool| {
-        let figures = |frame: &_| -> Vec<RunMetric> {
-            if has_records {
-                spread::figures(sim, frame)
-            } else {
-                counts_without_records(frame).into()
-            }
-        };
-        let (run, results) = spread::summarize(&scenario, sim, ending, figures);
+        let (run, results) = spread::summarize(&scenario, sim, ending, has_records);
         SeedReport { run, results, statistics: sim.statistics(), has_records }
     };
     let finish = |keeps_records: bool| {

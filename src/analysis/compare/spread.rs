@@ -4,12 +4,14 @@
 //! What a run shows depends on the scenario and its seed only, so seeds can be divided among threads,
 //! workers and machines.
 
-use crate::statistics::{MetricName, Row, RunMetric, RunStatistics, Unit, rows, run_metrics};
+use crate::statistics::{
+    MetricName, Row, RunMetric, RunStatistics, Unit, counts_without_records, rows, run_metrics,
+};
 use kernel::order::{by_key, quantile};
 use kernel::time::Time;
 use run::Sim;
 use run::assessment::PropertyResult;
-use run::frame::{Frame, PropertyStatus};
+use run::frame::PropertyStatus;
 use scenario::{Ending, Scenario, drain};
 
 /// What the run of one seed shows at its end.
@@ -96,22 +98,21 @@ pub struct Tally {
     pub first: Option<u64>,
 }
 
-/// The figures of a run that has kept its records.
-pub(crate) fn figures(sim: &dyn Sim, frame: &Frame) -> Vec<RunMetric> {
-    let mut statistics = RunStatistics::default();
-    statistics.extend(sim);
-    run_metrics(sim, frame, &statistics)
-}
-
 /// What the run of a scenario shows at its end, and the result of each property.
 pub(crate) fn summarize(
     scenario: &Scenario,
     sim: &dyn Sim,
     ending: Ending,
-    figures: impl FnOnce(&Frame) -> Vec<RunMetric>,
+    has_records: bool,
 ) -> (SeedRun, Vec<PropertyResult>) {
     let (frame, seed) = (sim.frame(), scenario.setup.seed.0);
-    let mut figures = figures(&frame);
+    let mut figures = if has_records {
+        let mut statistics = RunStatistics::default();
+        statistics.extend(sim);
+        run_metrics(sim, &frame, &statistics)
+    } else {
+        counts_without_records(&frame).into()
+    };
     if let Some(goal) = scenario.goal {
         let what = format!("Time until {}", scenario.condition_in_words(&goal));
         let value = matches!(ending, Ending::Reached(_)).then_some(frame.now.0);

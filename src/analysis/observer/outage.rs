@@ -3,7 +3,7 @@
 use std::fmt;
 
 use kernel::time::{Duration, Time};
-use pattern::ledger::{self, Ledger};
+use pattern::ledger::{self, Class, Ledger};
 use serde::{Deserialize, Serialize};
 
 /// An outage is this many times as long as the median gap, which is beyond the spread of the default network.
@@ -19,10 +19,10 @@ const LATENCY_FACTOR: u64 = 4;
 /// Two gaps are nearly as long if they differ by one part in this many.
 const NEARLY_PARTS: u64 = 20;
 
-/// A class of requests.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum Class {
+/// How a class of requests is serialized.
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Class", rename_all = "lowercase")]
+enum ClassName {
     Read,
     Write,
     Request,
@@ -36,6 +36,7 @@ pub struct Gap {
     /// Its length.
     pub duration: u64,
     /// What was not served.
+    #[serde(with = "ClassName")]
     of: Class,
     /// Whether it is far longer than usual, and has a failed request or comes after a fault.
     #[serde(rename = "outage")]
@@ -60,11 +61,16 @@ impl Gap {
 
     /// What was not served, in the singular.
     pub(crate) fn noun(&self) -> &'static str {
-        match self.of {
-            Class::Read => "read",
-            Class::Write => "write",
-            Class::Request => "request",
-        }
+        noun_of(self.of)
+    }
+}
+
+/// A request of a class, in the singular.
+pub(crate) fn noun_of(class: Class) -> &'static str {
+    match class {
+        Class::Read => "read",
+        Class::Write => "write",
+        Class::Request => "request",
     }
 }
 
@@ -84,7 +90,7 @@ pub(crate) fn whole_millis(micros: u64) -> u64 {
 
 /// The longest outage, or else the longest gap.
 pub(crate) fn longest(ledger: &Ledger, first_fault: Option<Time>, now: Time) -> Option<Gap> {
-    let gaps = ledger::Class::ALL.map(|class| longest_of(ledger, class, first_fault, now));
+    let gaps = Class::ALL.map(|class| longest_of(ledger, class, first_fault, now));
     // If nothing succeeded for nearly as long as no write did, that says more.
     gaps.into_iter().flatten().max_by_key(|gap| {
         let lead = if gap.of == Class::Request { gap.duration / NEARLY_PARTS } else { 0 };
@@ -92,12 +98,7 @@ pub(crate) fn longest(ledger: &Ledger, first_fault: Option<Time>, now: Time) -> 
     })
 }
 
-fn longest_of(
-    ledger: &Ledger,
-    class: ledger::Class,
-    first_fault: Option<Time>,
-    now: Time,
-) -> Option<Gap> {
+fn longest_of(ledger: &Ledger, class: Class, first_fault: Option<Time>, now: Time) -> Option<Gap> {
     let gaps = ledger.gaps(class).up_to(now);
     let longest = gaps.longest?;
 
@@ -118,11 +119,7 @@ fn longest_of(
     Some(Gap {
         from: longest.from.0,
         duration: longest.length().0,
-        of: match class {
-            ledger::Class::Read => Class::Read,
-            ledger::Class::Write => Class::Write,
-            ledger::Class::Request => Class::Request,
-        },
+        of: class,
         is_outage: has_cause && !is_explained && is_unusual,
         is_ongoing,
         has_rivals: gaps.others.max() > (usual * OUTAGE_FACTOR).max(ledger::OVERDUE_MIN * 2),

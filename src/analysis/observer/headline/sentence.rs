@@ -11,6 +11,7 @@ use run::faults;
 use scenario::wording::{captures, fill};
 
 use super::Writer;
+use crate::outage::noun_of;
 use crate::story::{Broken, Fact, Outcome, Purpose, Shown, Trigger};
 use crate::{Harm, Kind, Service, Story};
 
@@ -268,11 +269,7 @@ impl Writer<'_> {
 }
 
 pub(super) fn overdue_noun(service: &Service) -> &'static str {
-    match service.overdue_class {
-        Some(Class::Read) => "read",
-        Some(Class::Write) => "write",
-        Some(Class::Request) | None => "request",
-    }
+    noun_of(service.overdue_class.unwrap_or(Class::Request))
 }
 
 /// Only the latencies of served requests are known, and one that failed may have taken longer.

@@ -167,6 +167,11 @@ impl Story {
         self.outcomes[0].kind
     }
 
+    /// Whether the fact of any outcome fits.
+    fn has(&self, is_meant: fn(&Fact) -> bool) -> bool {
+        self.outcomes.iter().any(|outcome| is_meant(&outcome.fact))
+    }
+
     /// The outcome that the headline is about.
     pub(crate) fn lead(&self) -> &Outcome {
         let find = |is_meant: fn(&Fact) -> bool| self.outcomes.iter().find(|it| is_meant(&it.fact));

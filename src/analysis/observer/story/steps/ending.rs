@@ -70,8 +70,7 @@ impl Chain<'_> {
 
         let onset = self.onset.unwrap_or_default();
         // Requests that time out only after the repair have been a part of the outage before it.
-        let has_outage =
-            self.story.outcomes.iter().any(|outcome| matches!(outcome.fact, Fact::Outage(_)));
+        let has_outage = self.story.has(|fact| matches!(fact, Fact::Outage(_)));
         let is_late = |at: Time| {
             let faults = self.story.faults();
             has_outage

@@ -36,8 +36,7 @@ impl Chain<'_> {
 
         // A client's own turning point says that it is served again. Otherwise the end of an outage is told too.
         let is_of_client = |step: &Step| matches!(step.kind, StepKind::Change(id) if self.node_of(id).is_some_and(|node| is_client(self.sim, node)));
-        let has_outage =
-            self.story.outcomes.iter().any(|outcome| matches!(outcome.fact, Fact::Outage(_)));
+        let has_outage = self.story.has(|fact| matches!(fact, Fact::Outage(_)));
         let wants_service = turning_point
             .as_ref()
             .is_none_or(|step| has_outage && repairs.len() == 1 && !is_of_client(step));
@@ -65,8 +64,7 @@ impl Chain<'_> {
         };
 
         let end = self.past.index_at(repaired + RECOVERY_SPAN).min(self.past.onwards(start).end);
-        let is_vacant =
-            self.story.outcomes.iter().any(|outcome| matches!(outcome.fact, Fact::Vacancy { .. }));
+        let is_vacant = self.story.has(|fact| matches!(fact, Fact::Vacancy { .. }));
         let mut last = None;
         for (id, record) in self.past.latest(start..end) {
             // A leader after a time without any is the recovery, however routine elections are.
@@ -113,11 +111,8 @@ impl Chain<'_> {
         let do_succeed = ledger.outcomes().served() == ledger.outcomes().succeeded;
         let served = outages.map(|gap| gap.to.max(repaired)).max().filter(|_| is_healthy);
         let served = served.map(|at| Step { at, kind: StepKind::ServedAgain { do_succeed } });
-        let has_stall = self
-            .story
-            .outcomes
-            .iter()
-            .any(|outcome| matches!(outcome.fact, Fact::Stall { .. } | Fact::Backlog(..)));
+        let has_stall =
+            self.story.has(|fact| matches!(fact, Fact::Stall { .. } | Fact::Backlog(..)));
         served.or_else(|| {
             let (backlog, to) = ledger.backlogs().iter().find_map(|backlog| {
                 let (from, to) = stall_of(backlog);

@@ -5,7 +5,6 @@ use crate::parallel;
 pub use review::capacity::Options;
 use review::capacity::{Breach, Degraded, Limit, Load, Resource, Search};
 use scenario::Scenario;
-use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 use view::image::svg::Palette;
 
@@ -20,7 +19,7 @@ pub struct Request<'a> {
     pub options: Options,
 }
 
-/// The result of a search. It is serialized as the list of its [rows](Report::rows).
+/// The result of a search. Its JSON output is its [rows](Report::rows).
 pub struct Report {
     /// The limits and their sentences, as the page gets them too.
     pub found: review::capacity::Report,
@@ -78,12 +77,6 @@ impl Report {
             })
         }));
         rows
-    }
-}
-
-impl Serialize for Report {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.rows().serialize(serializer)
     }
 }
 

@@ -1,7 +1,7 @@
 //! What users ask of Faultline, independent of how they ask: [`check`], [`review`], [`why`], [`fix`], the review of
 //! a [`change`], and the rendering of documents ([`render`]).
 //!
-//! Each of these modules has a `Request`, a serializable `Report`, and a function `run` from one to the other. An
+//! Each of these modules has a `Request`, a `Report`, and a function `run` from one to the other. An
 //! operation prints nothing and knows no flag. The command line, the server for assistants and the library build
 //! the request and present the report. So `faultline why shop.md#retries --json` is three steps:
 //!

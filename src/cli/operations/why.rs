@@ -27,7 +27,6 @@ pub struct Request<'a> {
 }
 
 /// The explanations of a run.
-#[derive(Serialize)]
 pub struct Report {
     /// How many of the requested promises break, in all shards together.
     pub broken: usize,

@@ -39,7 +39,6 @@ use findings::Design;
 use git::Repository;
 use lab::Lab;
 use review::faults::{Forecast, Options};
-use serde::Serialize;
 use versions::Version;
 
 /// A change to review.
@@ -55,7 +54,6 @@ pub struct Request<'a> {
 }
 
 /// The review of a change.
-#[derive(Serialize)]
 pub struct Report {
     /// The commit that it is compared with.
     pub base: String,

@@ -14,7 +14,7 @@ use review::fix::{Reviewed, Search};
 use review::stages::{Review, Settings, Stage};
 use run::syntax::quoted;
 use scenario::Scenario;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 /// A design to repair.
 pub struct Request<'a> {
@@ -24,7 +24,7 @@ pub struct Request<'a> {
     pub options: Options,
 }
 
-/// The result of a search. It is serialized as the list of its [rows](Report::rows).
+/// The result of a search. Its JSON output is its [rows](Report::rows).
 pub struct Report {
     /// The scenario before any repair.
     pub original: Scenario,
@@ -179,11 +179,5 @@ impl Report {
     /// The violation, the repairs, the rejected changes, advice and questions, and the totals.
     pub fn rows(&self) -> Vec<impl Serialize> {
         rows::of(&self.found)
-    }
-}
-
-impl Serialize for Report {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.rows().serialize(serializer)
     }
 }

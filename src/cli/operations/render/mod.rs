@@ -37,7 +37,6 @@ use std::fs;
 use crate::environment::Environment;
 use crate::problems::{Problem, Problems};
 use plan::Plan;
-use serde::Serialize;
 
 /// Documents to render.
 pub struct Request<'a> {
@@ -50,7 +49,7 @@ pub struct Request<'a> {
 }
 
 /// What became of the documents.
-#[derive(Default, Serialize)]
+#[derive(Default)]
 pub struct Report {
     /// Each document once, up to the first that could not be written.
     pub documents: Vec<Document>,
@@ -59,7 +58,6 @@ pub struct Report {
 }
 
 /// What became of a document.
-#[derive(Serialize)]
 pub struct Document {
     /// Its path, as it was given.
     pub path: String,
@@ -70,8 +68,6 @@ pub struct Document {
 }
 
 /// The state of a document.
-#[derive(Serialize)]
-#[serde(rename_all = "snake_case")]
 pub enum Status {
     /// It has nothing to render.
     NoBlocks,

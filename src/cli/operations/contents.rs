@@ -8,7 +8,7 @@ use crate::document::{self, Block, Includes};
 use crate::environment::Patterns;
 use crate::exported;
 use crate::files;
-use crate::problems::{Problem, Problems};
+use crate::problems::Problems;
 use crate::source::{self, Source};
 use run::syntax::shown;
 use scenario::{Scenario, encoding, limits};
@@ -169,15 +169,10 @@ impl Contents {
 
     /// Reads all its scenarios: at least one. It fails with the errors of all.
     pub fn parse_all(&self, patterns: Patterns) -> Result<Vec<Source>, Problems> {
-        let (mut sources, mut errors) =
-            (Vec::new(), Vec::from_iter(self.absence().map(Problem::from)));
-        for section in self.sections() {
-            match section.parse(patterns) {
-                Ok(source) => sources.push(source),
-                Err(more) => errors.extend(more.0),
-            }
+        match self.absence() {
+            Some(sentence) => Err(sentence.into()),
+            None => Problems::gather(self.sections().map(|section| section.parse(patterns))),
         }
-        if errors.is_empty() { Ok(sources) } else { Err(Problems(errors)) }
     }
 }
 

@@ -2,6 +2,7 @@
 //! but results are reported in order.
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::ops::{ControlFlow, Range};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -48,6 +49,13 @@ pub fn collect<T: Send, E: Send>(
         Ok(ControlFlow::Continue(()))
     })?;
     Ok(results)
+}
+
+/// The results of the work for all items, in order.
+pub fn map<I: Sync, T: Send>(items: &[I], threads: usize, work: impl Fn(&I) -> T + Sync) -> Vec<T> {
+    let work = |index: u64| Ok::<_, Infallible>(work(&items[index as usize]));
+    let Ok(results) = collect(0..items.len() as u64, threads, work);
+    results
 }
 
 /// Does the work for each index on up to `threads` threads. Calls `report` with each result, in order, until it

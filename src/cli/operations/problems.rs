@@ -54,6 +54,20 @@ impl Problems {
         Problems(located.chain(omitted).collect()).about(file)
     }
 
+    /// All values, or else the errors of all results.
+    pub(crate) fn gather<T>(
+        results: impl IntoIterator<Item = Result<T, Problems>>,
+    ) -> Result<Vec<T>, Problems> {
+        let (mut values, mut errors) = (Vec::new(), Vec::new());
+        for result in results {
+            match result {
+                Ok(value) => values.push(value),
+                Err(Problems(found)) => errors.extend(found),
+            }
+        }
+        if errors.is_empty() { Ok(values) } else { Err(Problems(errors)) }
+    }
+
     /// Attributes those that have no subject yet to a file or a run.
     pub fn about(mut self, subject: &str) -> Problems {
         for problem in &mut self.0 {

@@ -1,7 +1,5 @@
 //! The further runs that a review needs as a document: a repair and a still for each finding, and the table “What if”.
 
-use std::convert::Infallible;
-
 use export::report::{Document, still};
 use review::decision_table::DecisionTable;
 use review::faults::Cell;
@@ -97,10 +95,8 @@ pub fn illustrate<'a>(
     environment: &Environment,
 ) -> Document<'a> {
     let _task = environment.progress.spinner("drawing");
-    let draw = |index: u64| {
-        let drawn = crash::catch(|| still(&report.entries[index as usize]));
-        Ok::<_, Infallible>(drawn.unwrap_or_else(|reason| Some(Err(reason))))
-    };
-    let Ok(stills) = parallel::collect(0..report.entries.len() as u64, environment.threads, draw);
+    let stills = parallel::map(&report.entries, environment.threads, |entry| {
+        crash::catch(|| still(entry)).unwrap_or_else(|reason| Some(Err(reason)))
+    });
     Document { report, stills, site }
 }

@@ -1,7 +1,6 @@
 //! What belongs below each block of a document, and the edits that put it there.
 
-use std::convert::Infallible;
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 use std::path::Path;
 
 use super::markers::{self, BEGIN, Damage, END, LineIndex};
@@ -111,29 +110,13 @@ impl<'a> Draft<'a> {
         }
 
         let task = environment.progress.bar("drawing", blocks.len() as u64, "fences");
-        let draw = |index: u64| {
-            let (block, place) = &blocks[index as usize];
-            let position = format!("{name}:{}", block.line);
-            let exhibit = crash::catch(|| {
-                Exhibit::of(block, name, place.clone(), &base, environment.patterns)
-            });
+        let drawn = parallel::map(&blocks, environment.threads, |(block, place)| {
+            let draw = || Exhibit::of(block, name, place.clone(), &base, environment.patterns);
+            let exhibit = crash::guard(|| format!("{name}:{}", block.line), draw);
             task.advance();
-            exhibit.unwrap_or_else(|reason| Err(crash::problem(&position, &reason)))
-        };
-        let (mut exhibits, mut errors) = (Vec::new(), Vec::new());
-        let collect = |drawn: Result<Exhibit, Problems>| -> Result<_, Infallible> {
-            match drawn {
-                Ok(exhibit) => exhibits.push(exhibit),
-                Err(Problems(found)) => errors.extend(found),
-            }
-            Ok(ControlFlow::Continue(()))
-        };
-        let Ok(()) = parallel::for_each(0..blocks.len() as u64, environment.threads, draw, collect);
-        if errors.is_empty() {
-            Ok(Draft { manuscript, exhibits, orphans, outputs, warnings })
-        } else {
-            Err(Problems(errors))
-        }
+            exhibit
+        });
+        Ok(Draft { manuscript, exhibits: Problems::gather(drawn)?, orphans, outputs, warnings })
     }
 
     /// Whether an earlier output shows the picture with this address.

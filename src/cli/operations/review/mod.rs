@@ -63,16 +63,7 @@ pub struct Reproduction {
 
 /// Reviews a design.
 pub fn run(request: &Request, environment: &Environment) -> Result<Report, Error> {
-    run_with(request, environment, &mut |_, _| {})
-}
-
-/// The same with a listener.
-pub fn run_with(
-    request: &Request,
-    environment: &Environment,
-    listener: &mut Listener,
-) -> Result<Report, Error> {
-    run_after(None, request, environment, listener)
+    run_after(None, request, environment, &mut |_, _| {})
 }
 
 /// Reviews a busy design at a low rate. Errors and panics are left to the real review.

@@ -27,7 +27,7 @@ pub fn make_calls(graph: &mut Graph, account: &mut Account) {
         {
             let store = graph.components[arrow.from].title();
             let note = format!("guess: writes to {store} do not start it, though an arrow says so");
-            graph.components[arrow.to].notes.push(note);
+            graph.components[arrow.to].note(note);
         }
     }
     calls.into_iter().for_each(|call| graph.connect(call));

@@ -8,7 +8,7 @@ use language::limits::{BLOCKS, DEPTH, NODES, PARTS, REPLICAS, ROLES};
 
 use super::costs::SPARE_OPERATIONS;
 use super::loads::MAX_ADDED;
-use crate::graph::{Act, Component, Graph, Setting, Step, Target};
+use crate::graph::{Act, Component, Graph, Step, Target};
 use crate::kind::{Guess, Kind};
 
 /// The maximum number of replicas of a block.
@@ -108,7 +108,7 @@ pub fn cut_replicas(graph: &mut Graph) {
             component
                 .settings
                 .retain(|setting| !setting.is(keys::SIGNAL) && !setting.is(keys::COOLDOWN));
-            component.notes.push("the design has no room for its autoscaler".into());
+            component.note("the design has no room for its autoscaler");
         }
         autoscalers -= usize::from(component.autoscale.is_some());
     }
@@ -138,21 +138,17 @@ pub fn cut_replicas(graph: &mut Graph) {
         if allowed < wanted || component.guess.kind == Kind::Cache && wanted > 1 {
             component.stated.set(Aspect::Replicas, false);
         }
-        let has_promotion = component.settings.iter().any(|setting| setting.is(keys::PROMOTE));
+        let has_promotion = component.setting(keys::PROMOTE).is_some();
         if component.guess.kind == Kind::Store && replicas == 2 && !has_promotion {
-            component.settings.push(Setting::new(keys::PROMOTE, "manual"));
-            component
-                .notes
-                .push("guess: no automatic failover, which needs election=arbiter".into());
+            component.set(keys::PROMOTE, "manual");
+            component.note("guess: no automatic failover, which needs election=arbiter");
         }
         match component.guess.kind {
             Kind::Cache if allowed == wanted && wanted > 1 => {
-                component
-                    .notes
-                    .push("its nodes are shards here, because a cache has no replicas".into());
+                component.note("its nodes are shards here, because a cache has no replicas");
             }
             _ if allowed == wanted => {}
-            Kind::Load => component.notes.push(format!("one node stands for its {wanted}")),
+            Kind::Load => component.note(format!("one node stands for its {wanted}")),
             _ => reduced.push(format!("{} has {allowed} of {wanted}", component.title())),
         }
     }

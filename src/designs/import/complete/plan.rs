@@ -97,8 +97,8 @@ impl Plan {
             // Twice the expected errors leave room for chance.
             let percent = 99_u64.saturating_sub((2 * failing).div_ceil(10_000));
             if percent < 50 || longest > PATIENCE {
-                component.settings.push(Setting::new(keys::PRIORITY, "low"));
-                component.notes.push("its requests can fail or be slow without any fault".into());
+                component.set(keys::PRIORITY, "low");
+                component.note("its requests can fail or be slow without any fault");
             }
             if percent >= 50 && longest < MAX_TIMEOUT && plan.promises.len() < MAX_PROMISES {
                 let within = round_up(longest.max(100_000));
@@ -216,7 +216,7 @@ fn choose_keys(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
         return;
     };
     for load in loads {
-        graph.components[load.component].settings.push(Setting::new(keys::KEYS, keys.clone()));
+        graph.components[load.component].set(keys::KEYS, keys.clone());
     }
 }
 
@@ -259,13 +259,11 @@ fn add_workers(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
             if connections > PROFILE_CONNECTIONS
                 && component.setting(keys::MAX_CONNECTIONS).is_none()
             {
-                component.settings.push(Setting::new(keys::MAX_CONNECTIONS, connections));
-                component.notes.push("guess: more connections, which the load needs".into());
+                component.set(keys::MAX_CONNECTIONS, connections);
+                component.note("guess: more connections, which the load needs");
             }
         } else if needed > default {
-            component
-                .settings
-                .push(Setting::new(keys::WORKERS, needed.next_power_of_two().min(COUNT.into())));
+            component.set(keys::WORKERS, needed.next_power_of_two().min(COUNT.into()));
         }
     }
 }
@@ -298,9 +296,9 @@ fn add_partitions(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
 
         let component = &mut graph.components[broker];
         if partitions > 1 {
-            component.settings.push(Setting::new(keys::PARTITIONS, partitions.min(MAX_PARTITIONS)));
+            component.set(keys::PARTITIONS, partitions.min(MAX_PARTITIONS));
             component.settings.extend(is_slow.then(|| Setting::new(keys::POLL, "parallel")));
-            component.notes.push("guess: as many partitions as its consumers need".into());
+            component.note("guess: as many partitions as its consumers need");
         }
     }
 }
@@ -316,7 +314,7 @@ fn prevent_deadlocks(graph: &mut Graph) {
     for (at, component) in graph.components.iter_mut().enumerate() {
         if component.guess.kind.is_service() && spread(&callees, &callees[at])[at] {
             component.settings.push(Setting::flag(keys::ASYNC));
-            component.notes.push("guess: async, or its cycle of calls could deadlock".into());
+            component.note("guess: async, or its cycle of calls could deadlock");
         }
     }
 }

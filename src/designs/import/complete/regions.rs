@@ -7,7 +7,7 @@ use kernel::time::Duration;
 use language::keys;
 use language::limits::REGIONS;
 
-use crate::graph::{Graph, Setting};
+use crate::graph::Graph;
 use crate::kind::Kind;
 
 /// The region of what is drawn in none.
@@ -42,7 +42,7 @@ pub fn place_outside(graph: &mut Graph) {
         graph.regions.push((OUTSIDE.into(), 1));
     }
     for component in graph.components.iter_mut().filter(|component| component.is_outside_regions) {
-        component.settings.push(Setting::new(keys::REGION, OUTSIDE));
+        component.set(keys::REGION, OUTSIDE);
     }
     graph.list(&format!("Drawn outside all regions, so put in the region “{OUTSIDE}”"), titles);
 }

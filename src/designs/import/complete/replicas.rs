@@ -10,7 +10,7 @@ use super::account::Account;
 use super::loads::spread;
 use super::steps::is_dead_letter;
 use crate::gather::Gather;
-use crate::graph::{Arrow, Component, Graph, Meaning, Setting};
+use crate::graph::{Arrow, Component, Graph, Meaning};
 use crate::kind::{Basis, Kind};
 use crate::names::{Names, has_word_prefix, stem};
 use crate::words::has_word;
@@ -43,8 +43,8 @@ pub fn fold(graph: &mut Graph, names: &mut Names) {
             if is_read && graph.kind(from) == Kind::Store {
                 let primary = &mut graph.components[from];
                 if primary.setting(keys::READS).is_none() {
-                    primary.settings.push(Setting::new(keys::READS, "any"));
-                    primary.notes.push("guess: its replicas serve reads".into());
+                    primary.set(keys::READS, "any");
+                    primary.note("guess: its replicas serve reads");
                 }
             }
 
@@ -58,9 +58,8 @@ pub fn fold(graph: &mut Graph, names: &mut Names) {
             if graph.kind(from) == Kind::Broker {
                 let is_cluster = graph.arrows[at].meaning == Meaning::Replicates;
                 let broker = &mut graph.components[from];
-                let note = "guess: its nodes copy each event".to_string();
                 match is_cluster {
-                    true => broker.notes.extend((!broker.notes.contains(&note)).then_some(note)),
+                    true => broker.note_once("guess: its nodes copy each event"),
                     // A topic and its queues are no replicas of each other.
                     false => broker.replicas = replicas[0].max(replicas[1]),
                 }
@@ -74,7 +73,7 @@ pub fn fold(graph: &mut Graph, names: &mut Names) {
             let first = &mut graph.components[servers[0]];
             first.stated.set(Aspect::Replicas, is_stated);
             let guess = if is_stated { "" } else { "guess: " };
-            first.notes.push(format!("{guess}{} and its siblings are replicas", first.title()));
+            first.note(format!("{guess}{} and its siblings are replicas", first.title()));
             first.block_name = Some(names.choose(&[&stem]));
         }
     }
@@ -134,7 +133,7 @@ fn make_arbiter(
     for store in stores.into_iter().chain(sources) {
         promote_automatically(graph, store);
         let name = format!("\"{}\"", title.replace('"', "'"));
-        graph.components[store].settings.push(Setting::new(keys::ARBITER, name));
+        graph.components[store].set(keys::ARBITER, name);
     }
     for other in others {
         let reason = "an arbiter only decides which replica is the primary";
@@ -170,10 +169,10 @@ fn promote_automatically(graph: &mut Graph, primary: usize) {
     let is_manual = failovers.any(|arrow| has_word_prefix(&arrow.label, "manual"));
     let primary = &mut graph.components[primary];
     if !is_manual && primary.setting(keys::PROMOTE).is_none() {
-        primary.settings.push(Setting::new(keys::PROMOTE, "any"));
+        primary.set(keys::PROMOTE, "any");
         // One of two replicas is no majority.
-        primary.settings.push(Setting::new(keys::ELECTION, "arbiter"));
-        primary.notes.push("guess: the failover that is drawn is automatic".into());
+        primary.set(keys::ELECTION, "arbiter");
+        primary.note("guess: the failover that is drawn is automatic");
     }
 }
 

@@ -8,7 +8,7 @@ use super::service::{LINE_BREAK, TMPFS, join, listed, short_or};
 use super::variables::plain;
 use crate::config::{Config, Form};
 use crate::container::holds_data;
-use crate::graph::{Component, Setting, Volatile};
+use crate::graph::{Component, Volatile};
 use crate::place::Place;
 use crate::source::has_ending;
 use crate::units::{count, duration, is_zero, span};
@@ -93,7 +93,7 @@ impl Service<'_> {
             };
             let rollout =
                 if update.get("order").text() == "start-first" { "surge" } else { "replace" };
-            component.settings.push(Setting::new(keys::BATCH, batch));
+            component.set(keys::BATCH, batch);
             component.state(keys::ROLLOUT, rollout, update.place());
         }
     }

@@ -303,7 +303,7 @@ impl<'a> Service<'a> {
             .any(|it| is_one_of(it, "beat celerybeat cron scheduler clock clockwork"));
         if is_scheduler && component.guess.kind == Kind::Service && self.ports.is_empty() {
             component.period = Some(PERIOD);
-            component.notes.push("guess: its name is that of a scheduler".into());
+            component.note("guess: its name is that of a scheduler");
         }
     }
 

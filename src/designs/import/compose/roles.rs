@@ -66,7 +66,7 @@ impl Calls<'_> {
                 self.graph.from(*at).map(|it| it.to).chain(self.graph.to(*at).map(|it| it.from));
             let is_alone = others.filter(|it| self.graph.components[*it].is_block()).count() == 0;
             if is_alone {
-                self.graph.components[*at].notes.push("no file names a call to or from it".into());
+                self.graph.components[*at].note("no file names a call to or from it");
             }
         }
     }
@@ -102,8 +102,7 @@ impl Calls<'_> {
             };
             if self.graph.from(router).any(is_waited_for) {
                 self.graph.components[router]
-                    .notes
-                    .push("guess: its backends are the services that it waits for".into());
+                    .note("guess: its backends are the services that it waits for");
             }
         }
     }

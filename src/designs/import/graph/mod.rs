@@ -242,13 +242,29 @@ impl Component {
     /// Makes a cache a store in memory, since the nodes of a cache are shards.
     pub fn keep_replicas(&mut self) {
         self.guess.kind = Kind::Store;
-        self.settings.push(Setting::new(keys::STORAGE, "memory"));
-        self.notes.push("guess: a store in memory, since a cache has no replicas".into());
+        self.set(keys::STORAGE, "memory");
+        self.note("guess: a store in memory, since a cache has no replicas");
+    }
+
+    /// Adds a phrase to the comment on its line.
+    pub fn note(&mut self, phrase: impl Into<String>) {
+        self.notes.push(phrase.into());
+    }
+
+    pub fn note_once(&mut self, phrase: &str) {
+        if self.notes.iter().all(|known| known != phrase) {
+            self.note(phrase);
+        }
+    }
+
+    /// Adds a setting. If it has that one already, the earlier value counts.
+    pub fn set<T>(&mut self, key: Key<T>, value: impl Display) {
+        self.settings.push(Setting::new(key, value));
     }
 
     /// Adds a setting that a file states.
     pub fn state<T>(&mut self, key: Key<T>, value: impl Display, place: Place) {
-        self.settings.push(Setting::new(key, value));
+        self.set(key, value);
         self.places.set(key, place);
     }
 

@@ -78,7 +78,7 @@ impl<'a> Cluster<'a> {
             let component = &mut self.graph.components[index];
             component.replicas = Some(2);
             component.is_invented = true;
-            component.notes.push("guess: two replicas, because no file has its workload".into());
+            component.note("guess: two replicas, because no file has its workload");
             let aliases: &[&str] = match route.kind {
                 "VirtualService" => &["istio-ingressgateway"],
                 "Ingress" => &["ingress-nginx", "traefik"],

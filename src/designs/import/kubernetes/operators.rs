@@ -158,7 +158,7 @@ impl<'a> Cluster<'a> {
         block.replicas = Some(replicas);
         block.stated.set(Aspect::Replicas, brokers.is_some());
         block.stated.set(Aspect::Workers, partitions.is_some());
-        block.notes.push(note);
+        block.note(note);
         block.settings.extend(
             partitions
                 .map(|number| Setting::new(keys::PARTITIONS, number.clamp(1, MAX_PARTITIONS))),
@@ -168,7 +168,7 @@ impl<'a> Cluster<'a> {
         let fewest = stated.find(|number| count(number) == partitions);
         block.places.set(keys::PARTITIONS, fewest.map(Value::place).unwrap_or_default());
         if partitions > Some(MAX_PARTITIONS) {
-            block.notes.push(format!("the design has only {MAX_PARTITIONS} of its partitions"));
+            block.note(format!("the design has only {MAX_PARTITIONS} of its partitions"));
         }
     }
 
@@ -193,8 +193,8 @@ impl<'a> Cluster<'a> {
 
             let store = &mut self.graph.components[*component];
             if !reads.is_empty() && store.replicas > Some(1) {
-                store.settings.push(Setting::new(keys::READS, "any"));
-                store.notes.push("guess: all instances serve all reads".into());
+                store.set(keys::READS, "any");
+                store.note("guess: all instances serve all reads");
             }
         }
     }
@@ -214,25 +214,23 @@ fn replicate(cluster: &Object, instances: u16, store: &mut Component) {
     let synchronous = cluster.at("spec.postgresql.synchronous");
     let stated = count(synchronous.get("number"));
     let standbys = stated.or(count(cluster.at("spec.maxSyncReplicas"))).unwrap_or(0);
-    store.settings.push(Setting::new(keys::PROMOTE, "any"));
+    store.set(keys::PROMOTE, "any");
 
     if standbys > 0 && standbys + 1 < instances {
-        store.settings.push(Setting::new(keys::MODE, "majority"));
+        store.set(keys::MODE, "majority");
         if standbys != instances / 2 {
             store.stated.set(Aspect::Failover, false);
-            store
-                .notes
-                .push(format!("guess: a majority stands for its {standbys} synchronous standbys"));
+            store.note(format!("guess: a majority stands for its {standbys} synchronous standbys"));
         }
         return;
     }
-    store.settings.push(Setting::new(keys::ELECTION, "arbiter"));
-    store.notes.push("the arbiter stands for the operator".into());
+    store.set(keys::ELECTION, "arbiter");
+    store.note("the arbiter stands for the operator");
     if standbys > 0 {
-        store.settings.push(Setting::new(keys::MODE, "sync"));
+        store.set(keys::MODE, "sync");
         // Writes then block while a standby is down.
         if stated.is_some() && synchronous.get("dataDurability").text() != "preferred" {
-            store.settings.push(Setting::new(keys::SYNC_TIMEOUT, span(Delay::LONGEST)));
+            store.set(keys::SYNC_TIMEOUT, span(Delay::LONGEST));
         }
     }
 }

@@ -98,7 +98,7 @@ fn start(workload: &Workload, component: &mut Component) {
             let latest = Duration(delay.0 + period.0).min(Delay::LONGEST);
             let place = at(workload.main, "readinessProbe.initialDelaySeconds").place();
             component.state(keys::START, Spans(delay, latest), place);
-            component.notes.push("start from its probes".into());
+            component.note("start from its probes");
         }
     }
 }
@@ -117,7 +117,7 @@ fn drain(workload: &Workload, component: &mut Component) {
     };
     let place = workload.pod("terminationGracePeriodSeconds").place();
     component.state(keys::DRAIN, span(time), if time < grace { hook.place() } else { place });
-    component.notes.push(note.into());
+    component.note(note);
 }
 
 /// A deploy surges and takes replicas away as far as the strategy allows.
@@ -164,7 +164,7 @@ fn rollout(workload: &Workload, component: &mut Component) {
         _ => [batch(surge), Setting::new(keys::UNAVAILABLE, portion(unavailable))],
     });
     if object.kind == "Rollout" {
-        component.notes.push("a deploy is rolling, without the steps of its Rollout".into());
+        component.note("a deploy is rolling, without the steps of its Rollout");
     }
 }
 
@@ -198,14 +198,11 @@ fn autoscale(scaler: &Object, most: u16, component: &mut Component) {
     }
     // Only with a `behavior` may it always add four pods. Without one it doubles them, or grows to four.
     if scaler.at("spec.behavior").fields().is_empty() && least < 4 && most > 4 {
-        component.settings.push(Setting::new(keys::SCALE_UP_MIN, 0));
-        component.settings.push(Setting::new(keys::SCALE_UP_TO, 4));
+        component.set(keys::SCALE_UP_MIN, 0);
+        component.set(keys::SCALE_UP_TO, 4);
     }
     let window = seconds(scaler.at("spec.behavior.scaleDown.stabilizationWindowSeconds"));
-    component.settings.push(Setting::new(
-        keys::COOLDOWN,
-        span(window.unwrap_or(STABILISATION).max(Duration::secs(1))),
-    ));
+    component.set(keys::COOLDOWN, span(window.unwrap_or(STABILISATION).max(Duration::secs(1))));
     let notes = [
         (
             percent.is_none() && !metrics.is_empty(),
@@ -233,12 +230,10 @@ fn knative(workload: &Workload, component: &mut Component) {
     component.replicas = Some(least);
     component.stated.set(Aspect::Replicas, false);
     component.autoscale = Some(Autoscale { least, most, target: share(70) });
-    component.settings.push(Setting::new(keys::SIGNAL, "workers"));
+    component.set(keys::SIGNAL, "workers");
     let workers = count(workload.pod("containerConcurrency")).filter(|it| *it > 0);
     component.settings.extend(workers.map(|it| Setting::new(keys::WORKERS, it)));
-    component
-        .notes
-        .push("guess: this autoscaler stands for Knative's, and never scales to zero".into());
+    component.note("guess: this autoscaler stands for Knative's, and never scales to zero");
     let visibility = workload.object.at("metadata.labels").get("networking.knative.dev/visibility");
     component.is_exposed = visibility.text() != "cluster-local";
 }

@@ -88,13 +88,13 @@ impl<'a> Cluster<'a> {
             self.workloads[index].replicas = replicas;
             let block = &mut self.graph.components[component];
             if fails_over {
-                block.settings.push(Setting::new(keys::PROMOTE, "any"));
+                block.set(keys::PROMOTE, "any");
                 // Of two nodes, neither is a majority. Such an agent asks a third party, and MongoDB has none.
                 let has_arbiter = replicas == 2 && product == "postgres";
                 block.settings.extend(has_arbiter.then(|| Setting::new(keys::ELECTION, "arbiter")));
             }
             block.replicas = block.replicas.map(|all| all.saturating_sub(pods - replicas));
-            block.notes.push(note);
+            block.note(note);
         }
     }
 

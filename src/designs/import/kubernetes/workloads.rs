@@ -369,7 +369,7 @@ impl<'a> Cluster<'a> {
             }
             _ => "guess: one replica, because its number cannot be read".into(),
         };
-        component.notes.push(note);
+        component.note(note);
     }
 
     fn add_service(&mut self, service: Object<'a>, selected: &[usize]) {

@@ -10,7 +10,6 @@ use super::Cluster;
 use super::objects::at;
 use super::workloads::Workload;
 use crate::gather::Gather;
-use crate::graph::Setting;
 use crate::kind::Kind;
 use crate::names::{MAX_REGION, name};
 use crate::value::Value;
@@ -107,7 +106,7 @@ impl Cluster<'_> {
         for (component, zones) in self.graph.components.iter_mut().zip(places) {
             let zones: BTreeSet<String> = zones.into_iter().flatten().gather();
             if !zones.is_empty() {
-                component.settings.push(Setting::new(keys::ZONE, Vec::from_iter(zones).join(",")));
+                component.set(keys::ZONE, Vec::from_iter(zones).join(","));
             }
         }
         for zone in named.iter().filter(|it| renamed(it) != **it) {

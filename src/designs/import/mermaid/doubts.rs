@@ -27,7 +27,7 @@ pub fn link_replicas(graph: &mut Graph) {
             let is_fed = graph.to(replica).any(|it| graph.kind(it.from).is_passive());
             if !is_fed && graph.kind(primary) == graph.kind(replica) {
                 let note = format!("guess: {} is its replica", graph.components[replica].title());
-                graph.components[primary].notes.push(note);
+                graph.components[primary].note(note);
                 graph.connect(Arrow::new(primary, replica, Meaning::Replicates));
             }
         }
@@ -70,13 +70,13 @@ pub fn note(graph: &mut Graph) {
         let doubt = sibling.map(|sibling| graph.components[sibling].no_replica_note());
         let component = &mut graph.components[at];
         if component.guess == Guess::default() && words::guess(&title).is_none() {
-            component.notes.push(NO_CLUE.into());
+            component.note(NO_CLUE);
         }
         if component.guess == Guess::default() && callees.is_empty() && title.ends_with(" API") {
-            component.notes.push("guess: it is part of the system, and not external".into());
+            component.note("guess: it is part of the system, and not external");
         }
         if kind == Kind::Router && backends > 1 {
-            component.notes.push(EQUAL_SHARES.into());
+            component.note(EQUAL_SHARES);
         }
         component.notes.extend(doubt.filter(|_| !matches!(kind, Kind::Load | Kind::Omitted)));
     }

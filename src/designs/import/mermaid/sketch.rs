@@ -167,7 +167,7 @@ impl Sketch {
                 }
                 component.replicas = Some(count);
                 component.stated.set(Aspect::Replicas, true);
-                component.notes.push(format!("{count} nodes, from “{}”", one_line(text, 40)));
+                component.note(format!("{count} nodes, from “{}”", one_line(text, 40)));
             }
             if component.guess.kind == Kind::Broker && node.label.contains('→') {
                 graph.remark(format!(
@@ -182,7 +182,7 @@ impl Sketch {
             if component.guess.kind.is_service()
                 && (scales(&&*node.label) || groups.iter().any(scales))
             {
-                component.notes.push("guess: no autoscaling, though the diagram names it".into());
+                component.note("guess: no autoscaling, though the diagram names it");
             }
             let group = groups.first().map(|it| format!("in {it}"));
             component.notes.extend(group.filter(|_| component.guess.basis != Basis::Group));
@@ -212,9 +212,7 @@ impl Sketch {
         if component.period.is_none() && has_word(node.title(), "scheduler scheduled cron cronjob")
         {
             component.period = Some(PERIOD);
-            component
-                .notes
-                .push("guess: it runs on a schedule, whose period is a placeholder".into());
+            component.note("guess: it runs on a schedule, whose period is a placeholder");
         }
     }
 
@@ -301,8 +299,7 @@ impl Sketch {
                 {
                     let client = graph.components[to].title();
                     graph.components[from]
-                        .notes
-                        .push(format!("guess: its arrow to {client} is a response"));
+                        .note(format!("guess: its arrow to {client} is a response"));
                 }
                 if uses_broker
                     && has_word_prefix(&link.label, "pub produc")
@@ -319,8 +316,7 @@ impl Sketch {
             if arrow.from == arrow.to {
                 let title = graph.components[arrow.from].title();
                 graph.components[arrow.from]
-                    .notes
-                    .push(format!("the arrow from {title} to itself is left out"));
+                    .note(format!("the arrow from {title} to itself is left out"));
             }
             graph.connect(arrow);
         }

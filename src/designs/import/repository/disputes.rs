@@ -46,7 +46,7 @@ pub fn doubt_replicas(graph: &mut Graph, alternatives: &[File]) {
                 && let Some(claim) = claims.iter().find(exceeds)
             {
                 component.stated.set(Aspect::Replicas, false);
-                component.notes.push(format!("{name} has {} replicas", claim.replicas));
+                component.note(format!("{name} has {} replicas", claim.replicas));
             }
         }
     }

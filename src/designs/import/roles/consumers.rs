@@ -165,7 +165,7 @@ pub fn start_pollers(graph: &mut Graph) {
         if !is_started && is_worker(graph, worker) {
             let component = &mut graph.components[worker];
             component.period = Some(PERIOD);
-            component.notes.push("guess: it is a worker without a queue, so it polls".into());
+            component.note("guess: it is a worker without a queue, so it polls");
         }
     }
 }

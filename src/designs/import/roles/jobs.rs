@@ -263,7 +263,7 @@ fn subscribe_workers(graph: &mut Graph) {
         {
             let component = &mut graph.components[worker];
             component.is_exposed = false;
-            component.notes.push("guess: its port is for health checks or metrics".into());
+            component.note("guess: its port is for health checks or metrics");
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use language::keys;
 
-use crate::graph::{Component, Graph, Setting};
+use crate::graph::{Component, Graph};
 use crate::kind::Kind;
 use crate::words::has_word;
 
@@ -26,7 +26,7 @@ const MANAGED: &str = "patroni spilo repmgr crunchy ha xtradb rds aurora cloudsq
 pub fn set_profiles(graph: &mut Graph) {
     for router in graph.of_kind(Kind::Router) {
         let Some(product) = plain_proxy(graph, router) else { continue };
-        graph.components[router].settings.push(Setting::new(keys::LIKE, product));
+        graph.components[router].set(keys::LIKE, product);
     }
 
     for block in graph.blocks() {
@@ -41,7 +41,7 @@ pub fn set_profiles(graph: &mut Graph) {
             continue;
         }
 
-        component.settings.push(Setting::new(keys::LIKE, product));
+        component.set(keys::LIKE, product);
     }
 }
 

@@ -97,7 +97,7 @@ pub fn configure(component: &mut Component, program: &Program) {
         }
         // PgBouncer refuses further clients.
         Kind::Router => config.ending("maxclientconn").map(|most| {
-            component.settings.push(Setting::new(keys::QUEUE, "0"));
+            component.set(keys::QUEUE, "0");
             (keys::WORKERS, most)
         }),
         Kind::Store => connection_limit(config).map(|most| (keys::MAX_CONNECTIONS, most)),
@@ -126,7 +126,7 @@ pub fn configure(component: &mut Component, program: &Program) {
         kind => kind.is_passive(),
     };
     if is_meant_to_last {
-        component.notes.push(note.into());
+        component.note(note);
         component.state(keys::STORAGE, storage, place.clone());
     }
 }

@@ -91,7 +91,7 @@ impl<'a> Components<'a> {
                 component.name.clone_from(&service.name);
             }
             if service.name == NAMELESS {
-                component.notes.push("guess: all spans that name no service are its own".into());
+                component.note("guess: all spans that name no service are its own");
             }
             component.aliases.clone_from(&service.aliases);
             let seen = Some(service.instances.len() as u16).filter(|it| *it > 0);
@@ -99,7 +99,7 @@ impl<'a> Components<'a> {
                 component.replicas = service.replicas.or(seen);
                 component.stated.set(Aspect::Replicas, service.replicas.is_some());
                 if service.replicas.is_none() && seen > Some(1) {
-                    component.notes.push("guess: the instances in the trace are replicas".into());
+                    component.note("guess: the instances in the trace are replicas");
                 }
             }
             all.of_service[at] = index;
@@ -145,11 +145,8 @@ impl<'a> Components<'a> {
         let Some((name, databases)) = self.servers.shared(peer) else { return self.find(peer) };
         let index = self.find(&Peer { name, ..peer.clone() });
 
-        let note = format!("one server for the databases {databases}");
-        let component = &mut self.graph.components[index];
-        if !component.notes.contains(&note) {
-            component.notes.push(note);
-        }
+        self.graph.components[index]
+            .note_once(&format!("one server for the databases {databases}"));
         index
     }
 

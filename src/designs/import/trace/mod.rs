@@ -271,12 +271,12 @@ fn add_measured(graph: &mut Graph, requests: &[Request]) {
         // The setting takes no shorter times.
         if median < Duration::micros(100) {
             if component.guess.kind.is_service() {
-                component.notes.push(format!("its median in the trace is only {median}"));
+                component.note(format!("its median in the trace is only {median}"));
             }
             continue;
         }
         let is_enough = times.len() >= MIN_SAMPLES;
         let value = if is_enough { format!("{median}/{high}") } else { median.to_string() };
-        component.settings.push(Setting::new(keys::MEASURED, value));
+        component.set(keys::MEASURED, value);
     }
 }

@@ -65,9 +65,8 @@ pub fn add(graph: &mut Graph, requests: &mut [Request]) -> Vec<Observed> {
         for (nth, mut own) in variants.into_iter().enumerate() {
             let operations = &mut graph.components[component].operations;
             if nth > 0 && kind.is_passive() {
-                let notes = &mut graph.components[component].notes;
-                let note = "its slower calls count as work of their callers".to_string();
-                notes.extend(Some(note).filter(|it| !notes.contains(it)));
+                let note = "its slower calls count as work of their callers";
+                graph.components[component].note_once(note);
                 members.push((all.len() - 1, own));
                 continue;
             }

@@ -8,7 +8,6 @@ use language::limits::ZONES;
 use super::components::Components;
 use super::remark_on;
 use crate::gather::Gather;
-use crate::graph::Setting;
 use crate::kind::Kind;
 use crate::names::{MAX_REGION, name};
 
@@ -69,7 +68,7 @@ pub fn place(components: &mut Components) {
         if list.len() > usize::from(2 * ZONES) || list.iter().all(|zone| *zone == list[0]) {
             list = list.into_iter().gather::<BTreeSet<_>>().into_iter().collect();
         }
-        graph.components[at].settings.push(Setting::new(keys::ZONE, list.join(",")));
+        graph.components[at].set(keys::ZONE, list.join(","));
         unplaced.retain(|block| *block != at);
     }
 

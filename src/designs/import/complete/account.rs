@@ -48,23 +48,20 @@ impl Account {
                 whole if whole.is_block() => format!("The block {} stands for", whole.block()),
                 whole => format!("Left out, because {}", whole.guess.why),
             };
-            component
-                .part_of
-                .iter()
-                .for_each(|it| add(head.clone(), graph.components[*it].title()));
+            component.part_of.iter().for_each(|it| add(head.clone(), graph.title(*it)));
             add(head, component.title());
         }
         let present = present(graph);
         let block = |it: usize| graph.components[it].part_of.unwrap_or(it);
         for (from, to) in self.connections {
             let pair = (block(from), block(to));
-            let is_folded = pair.0 == pair.1 && from != to && graph.components[pair.0].is_block();
+            let is_folded = pair.0 == pair.1 && from != to && graph.is_block(pair.0);
             if present.contains(&pair) || is_folded {
                 continue;
             }
             let reason = match self.reasons.get(&pair).or(self.reasons.get(&(from, to))) {
                 _ if from == to => "a block cannot call itself",
-                _ if [pair.0, pair.1].iter().any(|it| !graph.components[*it].is_block()) => {
+                _ if [pair.0, pair.1].iter().any(|it| !graph.is_block(*it)) => {
                     "one end is left out"
                 }
                 Some(reason) => reason,
@@ -72,7 +69,7 @@ impl Account {
                     "a design has no room for them, or the kinds of their ends do not allow them"
                 }
             };
-            let [from, to] = [from, to].map(|it| graph.components[it].title());
+            let [from, to] = [from, to].map(|it| graph.title(it));
             add(format!("Arrows left out, because {reason}"), format!("{from} → {to}"));
         }
         for (head, items) in groups {
@@ -87,10 +84,8 @@ fn present(graph: &Graph) -> BTreeSet<(usize, usize)> {
     let mut pairs = Vec::new();
     for from in graph.blocks() {
         pairs.extend(graph.used_by(from).into_iter().map(|to| (from, to)));
-        let steps = graph.components[from].operations.iter().flat_map(|it| &it.steps);
-        pairs.extend(
-            steps.flat_map(Step::calls).filter_map(|it| Some((it.via?, it.target.component))),
-        );
+        let calls = graph.components[from].steps().flat_map(Step::calls);
+        pairs.extend(calls.filter_map(|it| Some((it.via?, it.target.component))));
     }
     pairs.into_iter().flat_map(|(a, b)| [(a, b), (b, a)]).gather()
 }

@@ -25,7 +25,7 @@ pub fn make_calls(graph: &mut Graph, account: &mut Account) {
             && graph.kind(arrow.to).is_service()
             && has_word_prefix(&arrow.label, "trigger notif cdc")
         {
-            let store = graph.components[arrow.from].title();
+            let store = graph.title(arrow.from);
             let note = format!("guess: writes to {store} do not start it, though an arrow says so");
             graph.components[arrow.to].note(note);
         }
@@ -105,29 +105,26 @@ fn call(graph: &Graph, arrow: &Arrow, earlier: &[Arrow]) -> Result<Arrow, &'stat
 
 /// Connects a store, cache or broker that nothing uses to the service whose name it has, or to the only service.
 fn find_owner(graph: &mut Graph, unused: usize) {
-    let blocks = graph.blocks();
-    if graph.to(unused).next().is_some()
-        || blocks.iter().any(|it| graph.used_by(*it).contains(&unused))
-    {
+    let is_in_step = || graph.blocks().iter().any(|it| graph.used_by(*it).contains(&unused));
+    if graph.to(unused).next().is_some() || is_in_step() {
         return;
     }
-    let services: Vec<usize> =
-        blocks.into_iter().filter(|it| graph.kind(*it) == Kind::Service).collect();
-    let title = graph.components[unused].title();
+    let services = graph.of_kind(Kind::Service);
+    let title = graph.title(unused);
     // `order-db` belongs to `orders` as well as to `order-service`.
     let words = crate::names::split(&title);
     let parts =
         (0..words.len()).flat_map(|start| (start + 1..=words.len()).map(move |end| start..end));
     let singular = |text: &str| key(text).trim_end_matches('s').to_string();
     let parts: Vec<String> = parts.map(|range| singular(&words[range].concat())).collect();
-    let named = services.iter().map(|it| (singular(&graph.components[*it].title()), *it));
+    let named = services.iter().map(|it| (singular(&graph.title(*it)), *it));
     let named = named.filter(|(name, _)| parts.contains(name)).max_by_key(|(name, _)| name.len());
     let (owner, why) = match (named, &services[..]) {
         (Some((_, owner)), _) => (owner, format!("{title} has the name of this service")),
         (None, [only]) => (*only, format!("no other service can use {title}")),
         _ => return graph.remark(format!("Nothing says who uses {title}, so nothing does")),
     };
-    graph.connect(Arrow { why, ..Arrow::new(owner, unused, Meaning::Uses) });
+    graph.add_use(owner, unused, &why);
 }
 
 /// Those who use a cache also use what is behind it.
@@ -135,7 +132,7 @@ fn reach_sources(graph: &mut Graph, cache: usize) {
     let sources: Vec<usize> = graph.from(cache).map(|it| it.to).collect();
     let users: Vec<usize> = graph.to(cache).map(|it| it.from).collect();
     for (user, source) in users.iter().flat_map(|user| sources.iter().map(move |it| (*user, *it))) {
-        if user != source && graph.from(user).all(|it| it.to != source) {
+        if user != source && !graph.uses(user, source) {
             let label = if graph.kind(source) == Kind::Store { "read" } else { "" };
             graph.connect(Arrow { label: label.into(), ..Arrow::new(user, source, Meaning::Uses) });
         }

@@ -101,9 +101,8 @@ impl Marks {
     pub fn of_calls(graph: &Graph, from: usize, to: usize) -> Marks {
         let mut arrows: Vec<&Arrow> = graph.from(from).collect();
         arrows.retain(|arrow| arrow.to == to && arrow.meaning != Meaning::Consumes);
-        let operations = graph.components[from].operations.iter();
-        let (steps, others): (Vec<&Step>, Vec<&Step>) = operations
-            .flat_map(|operation| &operation.steps)
+        let (steps, others): (Vec<&Step>, Vec<&Step>) = graph.components[from]
+            .steps()
             .filter(|step| !step.calls().is_empty())
             .partition(|step| {
                 step.calls().iter().any(|call| call.target.component == to || call.via == Some(to))

@@ -58,7 +58,7 @@ pub fn apply(graph: &mut Graph, account: &mut Account) -> Result<(), String> {
     for Correction { from, to, kind, is_earlier } in std::mem::take(&mut graph.corrections) {
         let [from, to] = [from, to].map(|end| graph.components[end].part_of.unwrap_or(end));
         let name = format!("{} → {}", graph.components[from].name, graph.components[to].name);
-        if !graph.components[from].is_block() || !graph.components[to].is_block() {
+        if !graph.is_block(from) || !graph.is_block(to) {
             if kind != ArrowKind::Omitted {
                 graph.remark(format!(
                     "The correction of {name} has no effect, because one end is left out"

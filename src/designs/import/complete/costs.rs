@@ -122,13 +122,11 @@ fn share_of_body(step: &Step, nth: usize) -> u64 {
 
 /// The operations that consume an event.
 pub fn consumers(graph: &Graph, event: Target) -> Vec<Target> {
-    let blocks =
-        if graph.kind(event.component) == Kind::Broker { graph.blocks() } else { Vec::new() };
-    blocks
-        .into_iter()
-        .flat_map(|it| graph.targets(it))
-        .filter(|it| graph[*it].event == Some(event))
-        .collect()
+    if graph.kind(event.component) != Kind::Broker {
+        return Vec::new();
+    }
+    let operations = graph.blocks().into_iter().flat_map(|block| graph.targets(block));
+    operations.filter(|target| graph[*target].event == Some(event)).collect()
 }
 
 impl Costs {
@@ -342,7 +340,7 @@ impl Costs {
         let Policy { timeout, deadline, .. } = *graph.policy(from, call.target.component);
         let limits = timeout.into_iter().chain(deadline);
         if let Some(Duration(limit)) = limits.min().filter(|it| it.0 < cost.longest) {
-            let [from, to] = [from, call.target.component].map(|it| graph.components[it].title());
+            let [from, to] = [from, call.target.component].map(|it| graph.title(it));
             graph.remark(format!(
                 "Calls from {from} to {to} can take longer than their timeout of {}",
                 Duration(limit)

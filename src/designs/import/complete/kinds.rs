@@ -68,15 +68,13 @@ pub fn named(graph: &Graph, name: &str) -> Result<Vec<usize>, String> {
 
 fn revised(graph: &Graph, component: usize) -> Option<Guess> {
     let is_stated = graph.components[component].guess.is_stated;
-    let is_kept = |it: &&Arrow| {
-        it.from != it.to && [it.from, it.to].iter().all(|end| graph.components[*end].is_block())
-    };
+    let is_kept =
+        |it: &&Arrow| it.from != it.to && [it.from, it.to].iter().all(|end| graph.is_block(*end));
     let mut callers = graph.to(component).filter(is_kept).map(|it| it.from);
     let calls =
         graph.from(component).any(|it| is_kept(&it)) || !graph.used_by(component).is_empty();
-    let called_by = |kind, caller: usize| {
-        Guess::new(kind, format!("{} calls it", graph.components[caller].title()))
-    };
+    let called_by =
+        |kind, caller: usize| Guess::new(kind, format!("{} calls it", graph.title(caller)));
     match graph.kind(component) {
         Kind::Load if !calls => callers.next().map(|caller| {
             // A person who is notified does no work for the system.

@@ -18,7 +18,7 @@ const MAX_REPLICAS: u16 = 100;
 pub fn cut_blocks(graph: &mut Graph) {
     let mut blocks = graph.blocks();
     by_key(&mut blocks, |it| {
-        let has_arrows = graph.arrows.iter().any(|arrow| arrow.from == *it || arrow.to == *it);
+        let has_arrows = graph.at(*it).next().is_some();
         (!has_arrows && graph.components[*it].operations.is_empty()).into()
     });
     for block in blocks.into_iter().skip(BLOCKS - MAX_ADDED) {
@@ -31,7 +31,7 @@ pub fn cut_blocks(graph: &mut Graph) {
 pub fn cut_operations(graph: &mut Graph) {
     const MOST: usize = PARTS - SPARE_OPERATIONS;
     for block in graph.blocks() {
-        let title = graph.components[block].title();
+        let title = graph.title(block);
         if graph.components[block].operations.len() > MOST {
             let lost = graph.components[block].operations.split_off(MOST);
             let lost: Vec<&str> = lost.iter().map(|it| it.name.as_str()).collect();
@@ -48,7 +48,7 @@ pub fn cut_operations(graph: &mut Graph) {
     }
     for target in graph.blocks().into_iter().flat_map(|it| graph.targets(it)).collect::<Vec<_>>() {
         if !cut_steps(&mut graph[target].steps, &mut { PARTS }, 0) {
-            let (title, name) = (graph.components[target.component].title(), &graph[target].name);
+            let (title, name) = (graph.title(target.component), &graph[target].name);
             graph.remark(format!("{title} lacks some steps of {name}, because an operation has at most {PARTS}, nested {DEPTH} deep"));
         }
     }

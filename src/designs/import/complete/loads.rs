@@ -22,16 +22,14 @@ pub const MAX_ADDED: usize = 8;
 
 /// Adds a load for each service or broker that no load reaches.
 pub fn add(graph: &mut Graph, names: &mut Names) -> Result<(), String> {
-    for block in graph.blocks() {
-        let is_idle = graph.from(block).next().is_none() && graph.used_by(block).is_empty();
-        if is_idle && graph.kind(block) == Kind::Load {
-            graph.components[block].guess =
+    for load in graph.of_kind(Kind::Load) {
+        if graph.from(load).next().is_none() && graph.used_by(load).is_empty() {
+            graph.components[load].guess =
                 Guess::new(Kind::Omitted, "it is a client that calls nothing");
         }
     }
     let blocks = graph.blocks();
-    let mut starts: Vec<usize> =
-        blocks.iter().copied().filter(|it| graph.kind(*it) == Kind::Load).collect();
+    let mut starts = graph.of_kind(Kind::Load);
     let mut successors = successors(graph);
     // A job that calls a service now and then does not replace its users.
     for (job, next) in successors.iter_mut().enumerate() {

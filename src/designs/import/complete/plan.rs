@@ -79,7 +79,7 @@ pub struct Edge {
 impl Plan {
     /// Sets the rates and workers of the blocks, and plans the rest.
     pub fn of(graph: &mut Graph, costs: &Costs) -> Plan {
-        let loads = graph.blocks().into_iter().filter(|it| graph.kind(*it) == Kind::Load);
+        let loads = graph.of_kind(Kind::Load).into_iter();
         let loads: Vec<Target> =
             loads.map(|component| Target { component, operation: 0 }).collect();
         let mut plan = Plan {
@@ -306,7 +306,7 @@ fn add_partitions(graph: &mut Graph, costs: &Costs, loads: &[Target]) {
 /// Services that wait for each other would deadlock once all their workers do, so they wait without one.
 fn prevent_deadlocks(graph: &mut Graph) {
     let awaited = |component: &Component| {
-        let steps = component.operations.iter().flat_map(|it| &it.steps).flat_map(Step::all);
+        let steps = component.steps().flat_map(Step::all);
         let calls = steps.filter(|it| !matches!(it.act, Act::Send(_))).flat_map(Step::own_calls);
         calls.map(|call| call.target.component).collect()
     };
@@ -370,9 +370,7 @@ fn edges(graph: &Graph, costs: &Costs) -> Vec<Edge> {
                 false => "guess: optional, because its dependency has required: false",
             });
         }
-        let mut steps =
-            graph.components[from].operations.iter().flat_map(|operation| &operation.steps);
-        let recovers = steps.any(|step| step.recovers_from(to));
+        let recovers = graph.components[from].steps().any(|step| step.recovers_from(to));
         if graph.is_optional(from, to) || recovers || only_saves_reads(graph, from, to) {
             policy.timeout.get_or_insert(short_timeout(longest));
         }
@@ -390,7 +388,7 @@ fn edges(graph: &Graph, costs: &Costs) -> Vec<Edge> {
 
 /// Whether a block only asks a cache before the source of a value.
 fn only_saves_reads(graph: &Graph, from: usize, cache: usize) -> bool {
-    let steps = graph.components[from].operations.iter().flat_map(|operation| &operation.steps);
+    let steps = graph.components[from].steps();
     graph.kind(cache) == Kind::Cache
         && steps.flat_map(Step::calls).all(|call| call.target.component != cache)
 }

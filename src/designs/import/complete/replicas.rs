@@ -95,10 +95,8 @@ fn make_arbiter(
     replicated: &BTreeSet<usize>,
     account: &mut Account,
 ) {
-    let title = graph.components[service].title();
-    let own = Vec::from_iter(
-        graph.arrows.iter().filter(|arrow| [arrow.from, arrow.to].contains(&service)),
-    );
+    let title = graph.title(service);
+    let own = Vec::from_iter(graph.at(service));
     let others = Vec::from_iter(
         own.iter()
             .map(|arrow| if arrow.from == service { arrow.to } else { arrow.from })
@@ -197,7 +195,7 @@ fn is_copy(graph: &Graph, arrow: &Arrow) -> bool {
         (from, to) if from != to || from == Kind::Omitted => false,
         _ if arrow.meaning == Meaning::Replicates => true,
         (Kind::Broker, _) => {
-            let texts = [&arrow.label, &graph.components[arrow.to].title()];
+            let texts = [&arrow.label, &graph.title(arrow.to)];
             arrow.meaning == Meaning::Unknown && !texts.iter().any(|it| is_dead_letter(it))
         }
         (Kind::Store | Kind::Cache, _) => [&arrow.label, &graph.components[arrow.to].label]
@@ -255,7 +253,7 @@ fn join(graph: &mut Graph, whole: usize, part: usize) {
             *end = if *end == part { whole } else { *end };
         }
     }
-    let why = format!("it is one block with {}", graph.components[whole].title());
+    let why = format!("it is one block with {}", graph.title(whole));
     let doubt = graph.components[part].no_replica_note();
     graph.components[whole].notes.retain(|note| *note != doubt);
     let part = &mut graph.components[part];

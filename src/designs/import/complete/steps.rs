@@ -137,16 +137,12 @@ pub fn add_probes(graph: &mut Graph) {
         let Some(mut probe) = probe.filter(|_| component.guess.kind.is_service()) else { continue };
 
         for callee in probe.callees.iter().filter_map(|id| graph.find(id)) {
-            let steps = component.operations.iter().flat_map(|operation| &operation.steps);
-            let mut targets = steps.flat_map(Step::calls).map(|call| call.target);
+            let mut targets = component.steps().flat_map(Step::calls).map(|call| call.target);
             let target = match graph.kind(callee) {
                 Kind::Store | Kind::Cache => graph.targets(callee).next(),
                 _ => targets.find(|target| target.component == callee),
             };
-            probe
-                .operation
-                .steps
-                .extend(target.map(|target| Step::from(Act::Call(vec![target.into()]))));
+            probe.operation.steps.extend(target.map(Call::from).map(Step::from));
         }
         graph.components[block].operations.push(probe.operation);
         graph.components[block].places.set(keys::LIVENESS, probe.place);
@@ -283,7 +279,7 @@ fn add_standby(graph: &mut Graph, arrow: &Arrow, steps: &mut [Step]) {
                 false => targets(graph, arrow)[0],
             };
             add_last_resort(step, standby.into());
-            step.explain(&format!("{} is a standby", graph.components[arrow.to].title()));
+            step.explain(&format!("{} is a standby", graph.title(arrow.to)));
         }
     }
 }
@@ -306,7 +302,7 @@ fn step(act: Act, why: &str, exception: Option<&str>) -> Step {
 
 /// Why only few requests follow an arrow, if that is so.
 fn exception(graph: &Graph, arrow: &Arrow) -> Option<&'static str> {
-    let (callee, title) = (graph.kind(arrow.to), graph.components[arrow.to].title());
+    let (callee, title) = (graph.kind(arrow.to), graph.title(arrow.to));
     let is_failure = is_dead_letter(&title)
         || is_dead_letter(&arrow.label)
         || callee == Kind::Broker && has_word(&arrow.label, "failed");
@@ -397,7 +393,7 @@ fn use_cache(graph: &mut Graph, arrow: &Arrow, steps: &mut Vec<Step>) {
             {
                 (call.via, is_used) = (Some(cache), true);
                 if !is_source && step.why.is_empty() {
-                    step.why = format!("the read goes through {}", graph.components[cache].title());
+                    step.why = format!("the read goes through {}", graph.title(cache));
                 }
             }
         }
@@ -425,7 +421,7 @@ fn targets(graph: &mut Graph, arrow: &Arrow) -> Vec<Target> {
     let default = match graph.kind(arrow.to) {
         Kind::Store | Kind::Cache => {
             let (reads, writes) = access(&arrow.label);
-            let words = split(&graph.components[arrow.to].title());
+            let words = split(&graph.title(arrow.to));
             let reads = reads || !writes && words.concat().contains("readonly");
             let wanted = [("read", reads || !writes), ("write", writes || !reads)];
             return wanted

@@ -112,7 +112,7 @@ impl<'a> Calls<'a> {
     pub fn connect(&mut self, from: usize, to: usize, why: &str) {
         if self.networks.meet(from, to) {
             self.graph.add_use(from, to, why);
-        } else if self.graph.components[from].is_block() && self.graph.components[to].is_block() {
+        } else if self.graph.is_block(from) && self.graph.is_block(to) {
             self.note_unreachable(from, self.services[to].name);
         }
     }
@@ -178,9 +178,7 @@ impl<'a> Calls<'a> {
             .cloned()
             .unwrap_or_default();
         let is_near = |it: &usize| {
-            self.graph.components[*it].is_block()
-                && self.networks.meet(from, *it)
-                && self.knows(from, *it, host)
+            self.graph.is_block(*it) && self.networks.meet(from, *it) && self.knows(from, *it, host)
         };
         if found.iter().any(is_near) {
             found.retain(is_near);
@@ -190,7 +188,7 @@ impl<'a> Calls<'a> {
     }
 
     fn read_setting(&mut self, from: usize, key: &str, value: &str) {
-        let runs = self.graph.components[from].is_block() && !self.graph.kind(from).is_passive();
+        let runs = self.graph.is_block(from) && !self.graph.kind(from).is_passive();
         let text = plain(value).replace("localhost", HOST).replace("127.0.0.1", HOST);
         container::note_link(self.graph, from, key, &plain(value));
         for address in container::addresses(key, &text) {
@@ -284,9 +282,7 @@ impl<'a> Calls<'a> {
         let port = address.port?;
         let publishes = |it: &usize| self.services[*it].published.contains(&port);
         let is_own = publishes(&from) || self.services[from].ports.contains(&port);
-        let to = (0..self.services.len())
-            .filter(publishes)
-            .find(|it| self.graph.components[*it].is_block())?;
+        let to = (0..self.services.len()).filter(publishes).find(|it| self.graph.is_block(*it))?;
         (!is_own && !self.graph.uses(to, from)).then_some(to)
     }
 

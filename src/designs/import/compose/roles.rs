@@ -62,10 +62,8 @@ impl Calls<'_> {
             }
         }
         for at in services.iter().filter(|_| services.len() > 1) {
-            let others =
-                self.graph.from(*at).map(|it| it.to).chain(self.graph.to(*at).map(|it| it.from));
-            let is_alone = others.filter(|it| self.graph.components[*it].is_block()).count() == 0;
-            if is_alone {
+            let other_end = |arrow: &Arrow| if arrow.from == *at { arrow.to } else { arrow.from };
+            if !self.graph.at(*at).any(|arrow| self.graph.is_block(other_end(arrow))) {
                 self.graph.components[*at].note("no file names a call to or from it");
             }
         }

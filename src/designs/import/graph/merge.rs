@@ -110,16 +110,13 @@ fn pass_gateways(graph: &mut Graph) {
         |it: &Component| it.guess.kind == Kind::Router && it.is_exposed && it.operations.is_empty();
     let entries = graph.arrows.iter().filter(|it| is_gateway(&graph.components[it.from]));
     let gateways: BTreeMap<usize, usize> = entries.rev().map(|it| (it.to, it.from)).gather();
-    for load in graph.blocks() {
-        if graph.kind(load) != Kind::Load {
-            continue;
-        }
+    for load in graph.of_kind(Kind::Load) {
         let mut requests = std::mem::take(&mut graph.components[load].operations);
         for request in &mut requests {
             request.retain_calls(|call| {
                 let gateway = gateways.get(&call.target.component);
                 if let Some(gateway) = gateway.filter(|_| graph[call.target].is_measured) {
-                    let service = graph.components[call.target.component].title();
+                    let service = graph.title(call.target.component);
                     let name = format!("{service} {}", graph[call.target].name);
                     let route = graph.operation(*gateway, &name);
                     graph[route].steps = vec![Act::Call(vec![*call]).into()];

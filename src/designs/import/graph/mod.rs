@@ -273,6 +273,11 @@ impl Component {
         self.settings.iter().find(|setting| setting.is(key)).map(|setting| setting.value.as_str())
     }
 
+    /// The outermost steps of all its operations.
+    pub fn steps(&self) -> impl Iterator<Item = &Step> {
+        self.operations.iter().flat_map(|operation| &operation.steps)
+    }
+
     /// The name of its block.
     pub fn block(&self) -> &str {
         self.block_name.as_ref().unwrap_or(&self.name)
@@ -339,6 +344,14 @@ impl Graph {
         self.components[component].guess.kind
     }
 
+    pub fn title(&self, component: usize) -> String {
+        self.components[component].title()
+    }
+
+    pub fn is_block(&self, component: usize) -> bool {
+        self.components[component].is_block()
+    }
+
     /// What the files say about an edge: the policy of its arrow, or else that of its end.
     pub fn policy(&self, from: usize, to: usize) -> &Policy {
         let mut own = self.from(from).filter(|arrow| arrow.to == to).map(|arrow| &arrow.policy);
@@ -363,6 +376,11 @@ impl Graph {
     /// The arrows that start at a component.
     pub fn from(&self, component: usize) -> impl Iterator<Item = &Arrow> {
         self.arrows.iter().filter(move |arrow| arrow.from == component)
+    }
+
+    /// The arrows that start or end at a component.
+    pub fn at(&self, component: usize) -> impl Iterator<Item = &Arrow> {
+        self.arrows.iter().filter(move |arrow| arrow.from == component || arrow.to == component)
     }
 
     /// The arrows that end at a component.

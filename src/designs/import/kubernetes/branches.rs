@@ -46,7 +46,7 @@ impl<'a> Cluster<'a> {
         };
         if !known.policy.has_effect_of(&branch.policy) {
             let head = "Their rules differ in their policies, and the default rule or else the first counts";
-            self.remarks.add(head, self.graph.components[branch.to].title());
+            self.remarks.add(head, self.graph.title(branch.to));
         }
         known.weight += branch.weight;
         if branch.is_default && !known.is_default {

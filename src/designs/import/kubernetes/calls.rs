@@ -317,7 +317,7 @@ impl<'a> Cluster<'a> {
                         self.calls
                             .extend((to != from).then_some(Call { workload: index, backend }));
                         self.graph.mention(from, to, &setting.key);
-                        if to == from || self.graph.from(from).any(|it| it.to == to) {
+                        if to == from || self.graph.uses(from, to) {
                             continue;
                         }
                         let why = match setting.source {
@@ -426,8 +426,7 @@ impl<'a> Cluster<'a> {
         let mut backs = self.uncalled();
         backs.retain(|it| *it != front && is_named(*it, BACKENDS));
         for back in backs {
-            let why = "their names suggest it, and no manifest has a caller".into();
-            self.graph.connect(Arrow { why, ..Arrow::new(front, back, Meaning::Uses) });
+            self.graph.add_use(front, back, "their names suggest it, and no manifest has a caller");
         }
     }
 
@@ -443,7 +442,7 @@ impl<'a> Cluster<'a> {
             if !uses(|it| it == Kind::Broker) && (has_entry || !uses(Kind::is_service)) {
                 let head =
                     "No manifest has the address of these, so only a trace can show who calls them";
-                self.remarks.add(head, graph.components[index].title());
+                self.remarks.add(head, graph.title(index));
             }
         }
     }

@@ -107,7 +107,7 @@ impl<'a> Cluster<'a> {
                     && backends.any(|backend| self.has_destination_rule(&backend.host))
                 {
                     let head = "Nothing says that Istio runs these gateways, so no DestinationRule applies to them";
-                    self.remarks.add(head, self.graph.components[gateway.component].title());
+                    self.remarks.add(head, self.graph.title(gateway.component));
                 }
                 let rules = self.taken(route, &caller, None).into_iter();
                 routers

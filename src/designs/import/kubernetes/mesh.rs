@@ -252,7 +252,7 @@ impl<'a> Cluster<'a> {
             && branches.iter().any(|branch| self.graph.kind(branch.to).is_passive())
         {
             let head = "A design cannot divide calls among stores, caches or brokers, so the largest share gets all";
-            self.remarks.add(head, self.graph.components[arrow.to].title());
+            self.remarks.add(head, self.graph.title(arrow.to));
             branches =
                 Vec::from_iter(branches.into_iter().rev().max_by_key(|branch| branch.weight));
         }

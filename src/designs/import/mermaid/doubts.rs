@@ -26,7 +26,7 @@ pub fn link_replicas(graph: &mut Graph) {
         for replica in replicas {
             let is_fed = graph.to(replica).any(|it| graph.kind(it.from).is_passive());
             if !is_fed && graph.kind(primary) == graph.kind(replica) {
-                let note = format!("guess: {} is its replica", graph.components[replica].title());
+                let note = format!("guess: {} is its replica", graph.title(replica));
                 graph.components[primary].note(note);
                 graph.connect(Arrow::new(primary, replica, Meaning::Replicates));
             }
@@ -37,15 +37,13 @@ pub fn link_replicas(graph: &mut Graph) {
 /// A node that is called only `Primary` or `Read Replica 1` has the kind of what it is copied from or to.
 fn find_kinds_of_roles(graph: &mut Graph) {
     for at in 0..graph.components.len() {
-        let title = graph.components[at].title();
+        let title = graph.title(at);
         let is_role = has_word(&title, "primary master replica standby secondary slave")
             && family(&title).is_some_and(|rest| rest.is_empty());
         let sources = graph.to(at).map(|arrow| graph.kind(arrow.from));
         let source = sources.into_iter().find(|kind| matches!(kind, Kind::Store | Kind::Cache));
         let is_copied = has_word(&title, "read")
-            || graph.arrows.iter().any(|arrow| {
-                [arrow.from, arrow.to].contains(&at) && has_word_prefix(&arrow.label, "replicat")
-            });
+            || graph.at(at).any(|arrow| has_word_prefix(&arrow.label, "replicat"));
         let kind = source.or(is_copied.then_some(Kind::Store));
         if let Some(kind) =
             kind.filter(|_| is_role && graph.components[at].guess == Guess::default())
@@ -63,7 +61,7 @@ pub fn note(graph: &mut Graph) {
     }
     let mut firsts = BTreeMap::new();
     for (at, callees) in callees.iter().enumerate() {
-        let (kind, title) = (graph.kind(at), graph.components[at].title());
+        let (kind, title) = (graph.kind(at), graph.title(at));
         let backends = callees.iter().filter(|it| graph.kind(**it).is_service()).count();
         let first = family(&title).map(|it| *firsts.entry(it).or_insert(at));
         let sibling = first.filter(|it| *it != at && graph.kind(*it) == kind);

@@ -297,7 +297,7 @@ impl Sketch {
                     && receiver == Kind::Load
                     && solid.contains(&(link.to, link.from))
                 {
-                    let client = graph.components[to].title();
+                    let client = graph.title(to);
                     graph.components[from]
                         .note(format!("guess: its arrow to {client} is a response"));
                 }
@@ -314,7 +314,7 @@ impl Sketch {
         by_key(&mut arrows, |it| it.0);
         for (_, arrow) in arrows {
             if arrow.from == arrow.to {
-                let title = graph.components[arrow.from].title();
+                let title = graph.title(arrow.from);
                 graph.components[arrow.from]
                     .note(format!("the arrow from {title} to itself is left out"));
             }

@@ -72,7 +72,7 @@ fn is_idle(graph: &Graph, client: usize, broker: usize) -> bool {
 /// If a broker has no consumer, guesses which of its clients are.
 pub fn find_consumers(graph: &mut Graph, broker: usize) {
     let consumes = |it: &Operation| it.event.is_some_and(|it| it.component == broker);
-    if graph.to(broker).any(|it| it.meaning == Meaning::Consumes)
+    if has_consumer(graph, broker)
         || graph.components.iter().flat_map(|it| &it.operations).any(consumes)
     {
         return;
@@ -104,7 +104,7 @@ pub fn find_consumers(graph: &mut Graph, broker: usize) {
     });
     let Some((consumers, why)) = found else {
         if graph.to(broker).any(|arrow| graph.components[arrow.from].program.is_some()) {
-            let title = graph.components[broker].title();
+            let title = graph.title(broker);
             graph.remark(format!("No file says which clients of {title} consume its events"));
         }
         return;

@@ -61,8 +61,7 @@ fn is_worker_command(command: &str) -> bool {
 /// Whether something calls a service, and does not only wait for its start.
 fn gets_requests(graph: &Graph, at: usize) -> bool {
     graph.to(at).any(|arrow| {
-        let is_active =
-            graph.components[arrow.from].is_block() && !graph.kind(arrow.from).is_passive();
+        let is_active = graph.is_block(arrow.from) && !graph.kind(arrow.from).is_passive();
         is_active && (!arrow.is_awaited || graph.has_address(arrow.from, at))
     })
 }
@@ -114,8 +113,7 @@ fn share(graph: &mut Graph, at: usize, siblings: &[usize], kind: Kind) -> bool {
         return false;
     }
 
-    let why =
-        format!("it shares its code with {}, which uses this", graph.components[sibling].title());
+    let why = format!("it shares its code with {}, which uses this", graph.title(sibling));
     graph.add_use(at, shared, &why);
     true
 }
@@ -230,10 +228,7 @@ fn find_producers(graph: &mut Graph) {
             continue;
         }
 
-        let why = format!(
-            "it shares its code with {}, which needs jobs",
-            graph.components[*worker].title()
-        );
+        let why = format!("it shares its code with {}, which needs jobs", graph.title(*worker));
         for sibling in siblings(graph, *worker) {
             if !is_background(graph, sibling) && !has_addresses(graph, sibling) {
                 graph.add_use(sibling, broker, &why);

@@ -58,7 +58,7 @@ pub const PERIOD: Duration = Duration::millis(5_000);
 
 /// Whether a word of a component's name is one of these.
 fn is_called(graph: &Graph, component: usize, words: &str) -> bool {
-    split(&graph.components[component].title()).iter().any(|word| is_one_of(word, words))
+    split(&graph.title(component)).iter().any(|word| is_one_of(word, words))
 }
 
 /// The components of a kind that are containers, and whose steps no file gives.
@@ -73,5 +73,5 @@ fn containers(graph: &Graph, kind: Kind) -> Vec<usize> {
 
 /// Whether any block has an arrow to a component.
 fn has_caller(graph: &Graph, component: usize) -> bool {
-    graph.to(component).any(|arrow| graph.components[arrow.from].is_block())
+    graph.to(component).any(|arrow| graph.is_block(arrow.from))
 }

@@ -17,7 +17,7 @@ const EDGES: &str = "cdn waf proxy gateway balancer edge cloudflare cloudfront f
 pub fn guess_backends(graph: &mut Graph, router: usize, can_reach: &dyn Fn(usize) -> bool) {
     let image = graph.components[router].program.as_ref().map_or("", |program| &program.image);
     let is_pooler = ["pg", "sql", "maxscale"].iter().any(|part| image.contains(part));
-    let is_backend = |at: usize| graph.components[at].is_block() && !graph.kind(at).is_passive();
+    let is_backend = |at: usize| graph.is_block(at) && !graph.kind(at).is_passive();
     if is_pooler || graph.from(router).any(|arrow| is_backend(arrow.to)) {
         return;
     }

@@ -27,7 +27,7 @@ pub fn drop_links(graph: &mut Graph) -> Vec<(usize, usize)> {
     graph.arrows.retain(|arrow| !dropped.contains(&(arrow.from, arrow.to)));
 
     for (_, to) in &dropped {
-        let is_unused = graph.arrows.iter().all(|arrow| arrow.from != *to && arrow.to != *to)
+        let is_unused = graph.at(*to).next().is_none()
             && graph.corrections.iter().all(|correction| correction.to != *to);
         let component = &mut graph.components[*to];
         let is_guessed = component.guess.kind == Kind::External && !component.guess.is_stated;
@@ -88,12 +88,11 @@ pub fn thin_shared_lists(graph: &mut Graph) -> Vec<(usize, usize)> {
 
     let mut is_reached = vec![false; graph.components.len()];
     for arrow in sure {
-        is_reached[arrow.to] |=
-            graph.components[arrow.from].is_block() && !is_background(graph, arrow.from);
+        is_reached[arrow.to] |= graph.is_block(arrow.from) && !is_background(graph, arrow.from);
     }
     let mut members = graph.blocks();
     members.retain(|at| dropped.iter().any(|(from, to)| from == at || to == at));
-    let names: Vec<String> = members.iter().map(|at| graph.components[*at].title()).collect();
+    let names: Vec<String> = members.iter().map(|at| graph.title(*at)).collect();
 
     // The likeliest entry calls all that nothing else reaches.
     by_key(&mut members, |at| {

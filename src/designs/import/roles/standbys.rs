@@ -120,16 +120,15 @@ fn actives(graph: &Graph, index: usize, undecided: &[usize]) -> Vec<usize> {
             && other.standby_for.is_empty()
             && !undecided.contains(at)
             && !caller.is_passive()
-            && graph.components[other.to].is_block()
+            && graph.is_block(other.to)
             && can_replace
     };
     let mut rivals = Vec::from_iter(graph.arrows.iter().enumerate().filter(is_rival));
 
     // The labels decide, and then the names: `Orders west` stands by for `Orders east`.
-    let name = split(&graph.components[to].title());
-    let likeness = |other: usize| {
-        split(&graph.components[other].title()).iter().filter(|word| name.contains(word)).count()
-    };
+    let name = split(&graph.title(to));
+    let likeness =
+        |other: usize| split(&graph.title(other)).iter().filter(|word| name.contains(word)).count();
     let rank = |rival: &Arrow| (says_active(&rival.label), likeness(rival.to));
     let best = rivals.iter().map(|(_, rival)| rank(rival)).max();
     // A router without another backend only passes requests on.

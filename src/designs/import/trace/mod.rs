@@ -209,8 +209,7 @@ fn read_spans(documents: &[Document], graph: &mut Graph) -> Result<Spans, String
 
 /// Adds a remark that ends with the names of some components, if there are any.
 fn remark_on(graph: &mut Graph, head: &str, components: impl IntoIterator<Item = usize>) {
-    let names: Vec<String> =
-        components.into_iter().map(|it| graph.components[it].title()).collect();
+    let names: Vec<String> = components.into_iter().map(|it| graph.title(it)).collect();
     graph.list(head, names);
 }
 

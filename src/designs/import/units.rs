@@ -12,6 +12,11 @@ pub fn count(value: &Value) -> Option<u16> {
     Some(number.min(language::limits::COUNT.into()) as u16)
 }
 
+/// A [`count`] above zero.
+pub fn positive(value: &Value) -> Option<u16> {
+    count(value).filter(|number| *number > 0)
+}
+
 /// A number of seconds, up to the longest delay.
 pub fn seconds(value: &Value) -> Option<Duration> {
     count(value).map(|it| Duration::secs(it.into()).min(Delay::LONGEST))

@@ -5,15 +5,14 @@
 
 use std::collections::BTreeMap;
 
-use super::Cluster;
 use super::objects::{Object, at};
 use super::routes::ROUTES;
+use super::{Cluster, UNMODELLED};
 use crate::kind::Kind;
 use crate::names::{is_one_of, one_line};
 use crate::units::{count, duration, is_zero, percentage};
 use crate::value::Value;
 
-pub const UNMODELLED: &str = "Not modelled, so add these by hand if they matter";
 /// The most objects that are named for one field.
 const MAX_NAMED: usize = 3;
 

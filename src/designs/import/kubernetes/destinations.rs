@@ -22,7 +22,6 @@ use kernel::time::Duration;
 use language::keys;
 use language::limits::COUNT;
 
-use super::audit::UNMODELLED;
 use super::hosts::{Host, HostId};
 use super::mesh::{Proxy, is_exported};
 use super::objects::{Object, at, is_same_namespace};
@@ -31,7 +30,7 @@ use super::ports::{self, Protocol};
 use super::routes::{Backend, Caller, MESH};
 use super::{Cluster, Remarks};
 use crate::graph::{Policy, Setting, Settings};
-use crate::units::{count, duration, percentage, span};
+use crate::units::{count, duration, percentage, positive, span};
 use crate::value::Value;
 
 /// The defaults of Istio.
@@ -231,7 +230,7 @@ impl<'r> Reader<'r> {
         let outliers @ Value::Map(_) = self.section("outlierDetection") else {
             return Settings::new();
         };
-        let positive = |key| count(outliers.get(key)).filter(|number| *number > 0);
+        let positive = |key| positive(outliers.get(key));
         let any_errors = count(outliers.get("consecutive5xxErrors")).unwrap_or(EJECT_AFTER);
         let gateway_errors = positive("consecutiveGatewayErrors").or(positive("consecutiveErrors"));
 
@@ -283,8 +282,7 @@ impl<'r> Reader<'r> {
         }
         let pending = limit("http.http1MaxPendingRequests");
         if pending.is_some() && slots.is_none() {
-            self.remarks
-                .add(UNMODELLED, format!("http1MaxPendingRequests in {}", self.rule.title()));
+            self.remarks.unmodelled("http1MaxPendingRequests", self.rule);
         }
 
         let admitted = slots.zip(pending).map(|(slots, pending)| slots + pending);

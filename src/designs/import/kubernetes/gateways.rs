@@ -7,7 +7,6 @@ use language::assumptions::Aspect;
 use language::keys;
 
 use super::Cluster;
-use super::audit::UNMODELLED;
 use super::branches::{EQUAL_SHARES, WHOLE};
 use super::mesh::Proxy;
 use super::objects::{Object, first, is_same_namespace};
@@ -191,7 +190,7 @@ impl<'a> Cluster<'a> {
             .behind_ingress(ingress, url)
             .or_else(|| address.map(|address| (address.host, ingress.namespace)));
         if host.is_none() {
-            self.remarks.add(UNMODELLED, format!("auth-url in {}", ingress.title()));
+            self.remarks.unmodelled("auth-url", ingress);
         }
         host.map(|(name, namespace)| self.routed_host(&name, namespace).component)
     }

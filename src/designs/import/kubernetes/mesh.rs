@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use language::assumptions::Aspect;
 
 use super::Cluster;
-use super::audit::UNMODELLED;
 use super::branches::{Branch, EQUAL_SHARES};
 use super::gateways::Gateway;
 use super::hosts::{Host, HostId};
@@ -133,10 +132,7 @@ impl<'a> Cluster<'a> {
                 }
             }
             if !route.hosts.is_empty() && route.rules.iter().any(|rule| rule.authorizer.is_some()) {
-                self.remarks.add(
-                    UNMODELLED,
-                    format!("externalAuth within the mesh in {}", route.object.title()),
-                );
+                self.remarks.unmodelled("externalAuth within the mesh", &route.object);
             }
         }
         self.set_inbound(&routes);

@@ -49,7 +49,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::Context;
 use crate::graph::Graph;
 use crate::source::Document;
-use objects::Objects;
+use objects::{Object, Objects};
+
+const UNMODELLED: &str = "Not modelled, so add these by hand if they matter";
 
 /// Whether a text looks like a manifest in YAML or JSON, a template of one, or a kustomization.
 pub fn recognises(text: &str) -> bool {
@@ -168,6 +170,11 @@ struct Remarks {
 }
 
 impl Remarks {
+    /// Names a part of an object that the design lacks.
+    fn unmodelled(&mut self, part: &str, object: &Object) {
+        self.add(UNMODELLED, format!("{part} in {}", object.title()));
+    }
+
     fn add(&mut self, head: &'static str, item: impl Into<String>) {
         let item = crate::names::one_line(&item.into(), crate::print::MAX_COMMENT);
         if self.known.entry(head).or_default().insert(item.clone()) {

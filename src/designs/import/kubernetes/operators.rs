@@ -6,15 +6,14 @@ use language::assumptions::Aspect;
 use language::keys;
 use language::quantity::Delay;
 
-use super::Cluster;
-use super::audit::UNMODELLED;
 use super::hosts::{Host, HostId};
 use super::mesh::Call;
 use super::objects::{Object, Objects, is_same_namespace};
 use super::replication::kafka_replicas;
+use super::{Cluster, UNMODELLED};
 use crate::graph::{Component, Setting};
 use crate::kind::{Guess, Kind};
-use crate::units::{count, span};
+use crate::units::{count, positive, span};
 use crate::value::Value;
 
 /// The most partitions that a design's broker can have.
@@ -99,11 +98,11 @@ impl<'a> Cluster<'a> {
         self.operated.push(Operated { component, read_only, poolers });
 
         let block = &mut self.graph.components[component];
-        let instances = count(cluster.at("spec.instances")).unwrap_or(1).max(1);
+        let instances = positive(cluster.at("spec.instances")).unwrap_or(1);
         block.replicas = Some(instances);
         block.places.set(keys::REPLICAS, cluster.at("spec.instances").place());
         let limit = cluster.at("spec.postgresql.parameters.max_connections");
-        let connections = count(limit).filter(|most| *most > 0);
+        let connections = positive(limit);
         connections.iter().for_each(|most| block.state(keys::MAX_CONNECTIONS, most, limit.place()));
         block.stated.set(Aspect::Replicas, true);
         block.stated.set(Aspect::Failover, true);

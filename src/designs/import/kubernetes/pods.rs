@@ -10,13 +10,13 @@ use super::Cluster;
 use super::objects::{Object, at, first, is_same_namespace};
 use super::workloads::{Workload, command};
 use crate::graph::{Component, Policy, Setting};
-use crate::units::{count, seconds, span};
+use crate::units::{count, positive, seconds, span};
 use crate::value::Value;
 
 /// The defaults of Kubernetes.
 const PROBE_PERIOD: Duration = Duration::secs(10);
 pub const PROBE_FAILURES: u16 = 3;
-pub const PROBE_TIMEOUT: Duration = Duration::secs(1);
+const PROBE_TIMEOUT: Duration = Duration::secs(1);
 const GRACE: Duration = Duration::secs(30);
 const STABILISATION: Duration = Duration::secs(300);
 const CPU_PERCENT: u16 = 80;
@@ -81,13 +81,20 @@ pub fn period(probe: &Value) -> Duration {
     seconds(probe.get("periodSeconds")).filter(|it| it.0 > 0).unwrap_or(PROBE_PERIOD)
 }
 
+pub fn timeout(probe: &Value) -> Duration {
+    seconds(probe.get("timeoutSeconds")).filter(|it| it.0 > 0).unwrap_or(PROBE_TIMEOUT)
+}
+
+pub fn delay(probe: &Value) -> Duration {
+    seconds(probe.get("initialDelaySeconds")).unwrap_or_default()
+}
+
 /// A Pod is ready at the first probe after the initial delay, or immediately if it has no probe.
 fn start(workload: &Workload, component: &mut Component) {
     let containers = workload.pod("containers").items().iter();
     let all = containers.flat_map(|it| [it.get("readinessProbe"), it.get("startupProbe")]);
     let probes = all.filter(|it| !it.fields().is_empty());
-    let delays = probes
-        .map(|it| (seconds(it.get("initialDelaySeconds")).unwrap_or(Duration(0)), period(it)));
+    let delays = probes.map(|it| (delay(it), period(it)));
     component.places.set(keys::READINESS, workload.main.place_of("readinessProbe"));
     match delays.max() {
         // Knative adds a probe of its own.
@@ -220,18 +227,14 @@ fn knative(workload: &Workload, component: &mut Component) {
         return;
     }
     let annotations = at(workload.template, "metadata.annotations");
-    let number = |keys: [&str; 2]| {
-        let values =
-            keys.map(|key| count(annotations.get(&format!("autoscaling.knative.dev/{key}"))));
-        values.into_iter().flatten().find(|it| *it > 0)
-    };
-    let least = number(["min-scale", "minScale"]).unwrap_or(1);
-    let most = number(["max-scale", "maxScale"]).unwrap_or(10).max(least);
+    let number = |key| positive(annotations.get(&format!("autoscaling.knative.dev/{key}")));
+    let least = number("min-scale").or(number("minScale")).unwrap_or(1);
+    let most = number("max-scale").or(number("maxScale")).unwrap_or(10).max(least);
     component.replicas = Some(least);
     component.stated.set(Aspect::Replicas, false);
     component.autoscale = Some(Autoscale { least, most, target: share(70) });
     component.set(keys::SIGNAL, "workers");
-    let workers = count(workload.pod("containerConcurrency")).filter(|it| *it > 0);
+    let workers = positive(workload.pod("containerConcurrency"));
     component.settings.extend(workers.map(|it| Setting::new(keys::WORKERS, it)));
     component.note("guess: this autoscaler stands for Knative's, and never scales to zero");
     let visibility = workload.object.at("metadata.labels").get("networking.knative.dev/visibility");
@@ -244,15 +247,11 @@ pub fn readiness(workload: &Workload) -> Policy {
     if probe.fields().is_empty() {
         return Policy::default();
     }
-    let threshold = |key, default| {
-        let stated = count(probe.get(key)).filter(|checks| *checks > 0);
-        stated.unwrap_or(default).min(MAX_THRESHOLD).to_string()
-    };
-    let timeout = seconds(probe.get("timeoutSeconds")).filter(|timeout| timeout.0 > 0);
+    let threshold = |key, default| positive(probe.get(key)).unwrap_or(default).min(MAX_THRESHOLD);
     Policy {
         settings: vec![
             Setting::new(keys::CHECK, span(period(probe))),
-            Setting::new(keys::CHECK_TIMEOUT, span(timeout.unwrap_or(PROBE_TIMEOUT))),
+            Setting::new(keys::CHECK_TIMEOUT, span(timeout(probe))),
             Setting::new(keys::FALL, threshold("failureThreshold", PROBE_FAILURES)),
             Setting::new(keys::RISE, threshold("successThreshold", 1)),
             Setting::new(keys::ALL_UNHEALTHY, "fail"),

@@ -6,15 +6,14 @@ use language::keys;
 use language::quantity::Delay;
 
 use super::Cluster;
-use super::audit::UNMODELLED;
 use super::objects::at;
-use super::pods::{PROBE_FAILURES, PROBE_TIMEOUT, period};
+use super::pods::{PROBE_FAILURES, delay, period, timeout};
 use super::workloads::{Workload, command};
 use crate::container::{addresses, holds_data};
 use crate::graph::{Act, Operation, Probe, Setting, Volatile};
 use crate::kind::Kind;
 use crate::names::{is_one_of, split};
-use crate::units::{count, seconds, span};
+use crate::units::{positive, span};
 use crate::value::Value;
 
 impl Cluster<'_> {
@@ -34,10 +33,7 @@ impl Cluster<'_> {
                 workload.pod("containers").items().iter().filter(|_| component.is_block())
             {
                 if sidecar != workload.main && *sidecar.get("livenessProbe") != Value::NULL {
-                    self.remarks.add(
-                        UNMODELLED,
-                        format!("a sidecar's livenessProbe in {}", workload.object.title()),
-                    );
+                    self.remarks.unmodelled("a sidecar's livenessProbe", &workload.object);
                 }
             }
 
@@ -56,15 +52,11 @@ impl Cluster<'_> {
         if probe.fields().is_empty() || !self.graph.kind(workload.component).is_service() {
             return None;
         }
-        let delay = |probe: &Value| seconds(probe.get("initialDelaySeconds")).unwrap_or_default();
-        let failures = count(probe.get("failureThreshold"))
-            .filter(|number| *number > 0)
-            .unwrap_or(PROBE_FAILURES);
-        let timeout = seconds(probe.get("timeoutSeconds")).filter(|time| time.0 > 0);
+        let failures = positive(probe.get("failureThreshold")).unwrap_or(PROBE_FAILURES);
         let mut settings = vec![
             Setting::flag(keys::LIVENESS),
             Setting::new(keys::PROBE_PERIOD, span(period(probe))),
-            Setting::new(keys::PROBE_TIMEOUT, span(timeout.unwrap_or(PROBE_TIMEOUT))),
+            Setting::new(keys::PROBE_TIMEOUT, span(timeout(probe))),
             Setting::new(keys::PROBE_FAILURES, failures),
         ];
 
@@ -73,56 +65,35 @@ impl Cluster<'_> {
         let is_early = startup.fields().is_empty() && restart < delay(readiness);
         settings.extend(is_early.then(|| Setting::new(keys::PROBE_DELAY, span(delay(probe)))));
 
-        let hosts = [
-            at(probe, "httpGet.host").text(),
-            at(probe, "tcpSocket.host").text(),
-            &command(probe.get("exec")),
-        ]
-        .map(|text| addresses("host", text))
-        .concat();
-        let known = hosts
-            .iter()
-            .filter_map(|address| self.hosts.find(&address.host, workload.object.namespace));
+        let script = command(probe.get("exec"));
+        let texts = [at(probe, "httpGet.host").text(), at(probe, "tcpSocket.host").text(), &script];
+        let hosts = texts.into_iter().flat_map(|text| addresses("host", text));
+        let known = hosts.filter_map(|it| self.hosts.find(&it.host, workload.object.namespace));
         let mut callees: Vec<usize> = known.map(|host| host.component).collect();
         callees.retain(|callee| *callee != workload.component);
         let has_address = !callees.is_empty();
         if !has_address {
             // As in `/health/db`, or `pg_isready -h $DB_HOST`.
-            let script = command(probe.get("exec"));
             let last = split(at(probe, "httpGet.path").text()).pop().unwrap_or_default();
-            callees.extend(self.graph.from(workload.component).map(|arrow| arrow.to).filter(
-                |to| {
-                    self.graph.components[*to].label == last
-                        || self.graph.kind(*to) == Kind::Store && is_one_of(&last, "db database")
-                        || self
-                            .graph
-                            .keys(workload.component, *to)
-                            .iter()
-                            .any(|key| !key.is_empty() && script.contains(key))
-                },
-            ));
+            let is_named = |to: &usize| {
+                let keys = self.graph.keys(workload.component, *to);
+                self.graph.components[*to].label == last
+                    || self.graph.kind(*to) == Kind::Store && is_one_of(&last, "db database")
+                    || keys.iter().any(|key| !key.is_empty() && script.contains(key))
+            };
+            callees.extend(self.graph.from(workload.component).map(|it| it.to).filter(is_named));
         }
         // The kernel accepts a connection while all workers are busy, and a design's probe needs one.
         if *probe.get("tcpSocket") != Value::NULL && !is_early && callees.is_empty() {
             return None;
         }
 
-        let work = Act::Work(Delay::Latency(Latency::Fixed(Duration::millis(1))));
+        let steps = vec![Act::Work(Delay::Latency(Latency::Fixed(Duration::millis(1)))).into()];
+        let is_guess = !has_address && !callees.is_empty();
         Some(Probe {
-            place: workload
-                .main
-                .place_of("livenessProbe")
-                .guessed_if(!has_address && !callees.is_empty()),
-            operation: Operation {
-                name: "alive".into(),
-                settings,
-                steps: vec![work.into()],
-                ..Operation::default()
-            },
-            callees: callees
-                .iter()
-                .map(|callee| self.graph.components[*callee].id.clone())
-                .collect(),
+            place: workload.main.place_of("livenessProbe").guessed_if(is_guess),
+            operation: Operation { name: "alive".into(), settings, steps, ..Operation::default() },
+            callees: callees.iter().map(|it| self.graph.components[*it].id.clone()).collect(),
         })
     }
 }

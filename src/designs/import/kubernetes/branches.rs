@@ -101,11 +101,8 @@ impl<'a> Cluster<'a> {
 
     /// What holds for the calls of a block, whoever makes them.
     pub fn readiness(&self, block: usize) -> Policy {
-        let workload = self.workloads.iter().find(|workload| workload.component == block);
-        workload
-            .filter(|_| self.graph.kind(block).is_service())
-            .map(pods::readiness)
-            .unwrap_or_default()
+        let workload = self.workload_of(block).filter(|_| self.graph.kind(block).is_service());
+        workload.map(|index| pods::readiness(&self.workloads[index])).unwrap_or_default()
     }
 
     /// The policy of a branch as an arrow has it. An empty one would be replaced by that of unknown callers.

@@ -9,7 +9,7 @@ use super::hosts::Host;
 use super::mesh::Call;
 use super::objects::{Object, at, first};
 use super::routes::Backend;
-use super::workloads::{Workload, command, identify};
+use super::workloads::{Workload, arguments, command, identify};
 use super::{Cluster, Remarks, hosts, operators, ports};
 use crate::config::{Config, Form};
 use crate::container::{self, Address, Reference};
@@ -88,8 +88,7 @@ fn is_address_key(key: &str) -> bool {
 /// The options of a command line whose names say that they hold addresses. Like variables, they may name hosts that no
 /// file declares.
 fn options<'a>(container: &'a Value<'a>) -> Vec<Setting<'a>> {
-    let arguments = ["command", "args"].into_iter().flat_map(|key| container.get(key).items());
-    let words: Vec<&str> = arguments.flat_map(|it| it.text().split_whitespace()).collect();
+    let words = Vec::from_iter(arguments(container).flat_map(|it| it.text().split_whitespace()));
     let option = |(index, word): (usize, &&'a str)| {
         let next = words.get(index + 1).filter(|it| !it.starts_with('-'));
         let (key, value) = word.split_once('=').or(next.map(|it| (*word, *it)))?;
@@ -203,10 +202,8 @@ impl<'a> Reader<'a, '_> {
         for variable in order.iter().filter_map(|key| variables.get(key)) {
             self.config.add(Form::Variable, &variable.key, &variable.value, &variable.place);
         }
-        let pieces = ["command", "args"].into_iter().flat_map(|key| container.get(key).items());
-        let pieces = Vec::from_iter(
-            pieces.map(|piece| (Setting::new("", piece.text()).expanded(&variables), piece)),
-        );
+        let expanded = |piece: &'a Value| Setting::new("", piece.text()).expanded(&variables);
+        let pieces = Vec::from_iter(arguments(container).map(|piece| (expanded(piece), piece)));
         self.config.add_arguments(pieces.iter().map(|(text, piece)| (&*text.value, piece.place())));
 
         let line = Setting::new("", command(container)).expanded(&variables);

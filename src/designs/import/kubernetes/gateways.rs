@@ -138,8 +138,7 @@ impl<'a> Cluster<'a> {
 
     /// DestinationRules hold for a gateway only if Istio runs it, or gives it a sidecar.
     fn gateway_caller(&self, gateway: &Gateway<'a>, route: &Object<'a>) -> Caller<'a> {
-        let workload =
-            self.workloads.iter().position(|workload| workload.component == gateway.component);
+        let workload = self.workload_of(gateway.component);
         let class = first(&[
             gateway.declared.map_or("", |declared| declared.at("spec.gatewayClassName").text()),
             route.at("spec.ingressClassName").text(),

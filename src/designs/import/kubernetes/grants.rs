@@ -4,6 +4,7 @@
 
 use super::Cluster;
 use super::objects::{Object, at, first, is_same_namespace};
+use super::routes::authorizers;
 use crate::value::Value;
 
 const NOT_ATTACHED: &str =
@@ -39,7 +40,9 @@ impl<'a> Cluster<'a> {
             }
 
             let rules = route.at("spec.rules").items().iter().filter(|_| !parents.is_empty());
-            for backend in rules.flat_map(backends) {
+            let backends = rules
+                .flat_map(|rule| rule.get("backendRefs").items().iter().chain(authorizers(rule)));
+            for backend in backends {
                 let [name, namespace] = ["name", "namespace"].map(|key| backend.get(key).text());
                 if !self.is_granted(&route, name, namespace) {
                     self.remarks
@@ -109,11 +112,4 @@ impl<'a> Cluster<'a> {
                     && grant.at("spec.to").items().iter().any(is_service)
             })
     }
-}
-
-/// The backends of a rule, and its authorization servers.
-fn backends<'a>(rule: &'a Value<'a>) -> impl Iterator<Item = &'a Value<'a>> {
-    let servers =
-        rule.get("filters").items().iter().map(|filter| at(filter, "externalAuth.backendRef"));
-    rule.get("backendRefs").items().iter().chain(servers)
 }

@@ -288,8 +288,7 @@ impl<'a> Cluster<'a> {
         for host in hosts {
             let component = &self.graph.components[host.component];
             let is_internal = !component.is_exposed && component.period.is_none();
-            let workload =
-                self.workloads.iter().position(|workload| workload.component == host.component);
+            let workload = self.workload_of(host.component);
             let is_meshed = self.has_istio_rules(&host, routes)
                 || workload.is_some_and(|index| self.proxy(index) == Proxy::Sidecar);
             let caller = Caller {

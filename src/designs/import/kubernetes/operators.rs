@@ -13,11 +13,9 @@ use super::replication::kafka_replicas;
 use super::{Cluster, UNMODELLED};
 use crate::graph::{Component, Setting};
 use crate::kind::{Guess, Kind};
+use crate::roles::MAX_PARTITIONS;
 use crate::units::{count, positive, span};
 use crate::value::Value;
-
-/// The most partitions that a design's broker can have.
-const MAX_PARTITIONS: u16 = 1_000;
 
 /// A block that an operator runs.
 pub struct Operated {
@@ -68,8 +66,8 @@ impl<'a> Cluster<'a> {
         self.objects.of_kinds(kind).filter(is_own).collect()
     }
 
-    fn add_product(&mut self, cluster: &Object<'a>, product: &str, guess: Guess) -> usize {
-        let component = self.add(cluster.name, cluster.namespace, guess);
+    fn add_product(&mut self, cluster: &Object<'a>, product: &str, kind: Kind, why: &str) -> usize {
+        let component = self.add(cluster.name, cluster.namespace, Guess::stated(kind, why));
         self.graph.components[component].aliases.push(product.into());
         component
     }
@@ -80,11 +78,8 @@ impl<'a> Cluster<'a> {
     }
 
     fn add_postgres(&mut self, cluster: &Object<'a>) {
-        let component = self.add_product(
-            cluster,
-            "postgres",
-            Guess::stated(Kind::Store, "a cluster of CloudNativePG"),
-        );
+        let component =
+            self.add_product(cluster, "postgres", Kind::Store, "a cluster of CloudNativePG");
         let [_, standbys, any] = ["rw", "ro", "r"]
             .map(|suffix| self.add_name(&format!("{}-{suffix}", cluster.name), cluster, component));
         let mut read_only = vec![standbys, any];
@@ -113,11 +108,8 @@ impl<'a> Cluster<'a> {
     }
 
     fn add_kafka(&mut self, cluster: &Object<'a>) {
-        let component = self.add_product(
-            cluster,
-            "kafka",
-            Guess::stated(Kind::Broker, "a Kafka cluster of Strimzi"),
-        );
+        let component =
+            self.add_product(cluster, "kafka", Kind::Broker, "a Kafka cluster of Strimzi");
         for suffix in ["bootstrap", "brokers"] {
             self.add_name(&format!("{}-kafka-{suffix}", cluster.name), cluster, component);
         }

@@ -67,10 +67,8 @@ fn attempts(
         // The deadline cuts a longer attempt short, and the review can tell that it does.
         policy.timeout = each.or(whole);
         policy.deadline = whole;
-        let retries = retries.min(MAX_RETRIES).to_string();
-        policy
-            .settings
-            .extend([Setting::new(keys::RETRIES, retries), Setting::new(keys::BACKOFF, backoff)]);
+        policy.settings.push(Setting::new(keys::RETRIES, retries.min(MAX_RETRIES)));
+        policy.settings.push(Setting::new(keys::BACKOFF, backoff));
     }
     policy
 }

@@ -160,6 +160,11 @@ fn weight(backend: &Value, default: u64) -> u64 {
     backend.get("weight").text().parse::<u32>().map_or(default, u64::from)
 }
 
+/// The authorization servers in a rule of the Gateway API.
+pub fn authorizers<'a>(rule: &'a Value<'a>) -> impl Iterator<Item = &'a Value<'a>> {
+    rule.get("filters").items().iter().map(|filter| at(filter, "externalAuth.backendRef"))
+}
+
 /// The entries of all `paths` of an Ingress.
 pub fn ingress_paths<'a>(ingress: &Object<'a>) -> impl Iterator<Item = &'a Value<'a>> + use<'a> {
     ingress.at("spec.rules").items().iter().flat_map(|rule| at(rule, "http.paths").items())
@@ -300,12 +305,8 @@ impl<'a> Cluster<'a> {
             [route.at("spec.to")].into_iter().chain(route.at("spec.alternateBackends").items())
         {
             let name = target.get("name").text();
-            rule.backends.extend(self.weighted(
-                name,
-                route.namespace,
-                &Value::NULL,
-                weight(target, 100),
-            ));
+            let backend = self.weighted(name, route.namespace, &Value::NULL, weight(target, 100));
+            rule.backends.extend(backend);
         }
         rule
     }
@@ -369,24 +370,16 @@ impl<'a> Cluster<'a> {
                 Rule::new(conditions, policies::gateway_rule(stated, route, &mut self.remarks));
             for target in stated.get("backendRefs").items() {
                 let name = target.get("name").text();
-                let mut backend = self.weighted(
-                    name,
-                    namespace_of(target),
-                    target.get("port"),
-                    weight(target, 1),
-                );
+                let port = target.get("port");
+                let mut backend =
+                    self.weighted(name, namespace_of(target), port, weight(target, 1));
                 if let Some(backend) = backend.as_mut().filter(|_| route.kind == "GRPCRoute") {
                     backend.protocol = Protocol::Http2;
                 }
                 rule.backends.extend(backend);
             }
 
-            let mut servers = stated
-                .get("filters")
-                .items()
-                .iter()
-                .map(|filter| at(filter, "externalAuth.backendRef"));
-            let server = servers.find(|server| !server.get("name").text().is_empty());
+            let server = authorizers(stated).find(|server| !server.get("name").text().is_empty());
             rule.authorizer = server.map(|server| {
                 self.routed_host(server.get("name").text(), namespace_of(server)).component
             });

@@ -65,9 +65,7 @@ impl<'a> Cluster<'a> {
         let is_in_subset = |index: &usize| self.workloads[*index].subsets.contains(subset);
         if versions.iter().any(is_in_subset) {
             versions.retain(is_in_subset);
-        } else if !subset.is_empty()
-            && self.workloads.iter().any(|workload| workload.component == host.component)
-        {
+        } else if !subset.is_empty() && self.workload_of(host.component).is_some() {
             let head = "No file has Pods of these subsets, so the design calls the whole Service, while Istio would respond with 503";
             self.remarks.add(head, format!("{subset} of {}", self.hosts.name(host.id)));
         }

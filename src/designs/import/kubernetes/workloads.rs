@@ -76,10 +76,13 @@ impl<'a> Workload<'a> {
     }
 }
 
-/// A container's command line.
+/// The pieces of a container's command line.
+pub fn arguments<'a, 'v>(container: &'a Value<'v>) -> impl Iterator<Item = &'a Value<'v>> {
+    ["command", "args"].into_iter().flat_map(|key| container.get(key).items())
+}
+
 pub fn command(container: &Value) -> String {
-    let words = ["command", "args"].into_iter().flat_map(|key| container.get(key).items());
-    words.map(Value::text).collect::<Vec<_>>().join(" ")
+    arguments(container).map(Value::text).collect::<Vec<_>>().join(" ")
 }
 
 fn numbers(ports: &Value, key: &str) -> Vec<u16> {
@@ -200,17 +203,12 @@ impl<'a> Cluster<'a> {
                 }
                 _ => units::count(object.at("spec.replicas")),
             };
-            let is_scaled = |it: Object| it.at("spec.scaleTargetRef.name").text() == object.name;
+            let hook = object.at("metadata.annotations").get("helm.sh/hook").text();
             let guess = match object.kind {
                 _ if object.kind == "Job" || kind == "Job" => {
                     Guess::stated(Kind::Omitted, "it is a Job, which runs once")
                 }
-                _ if object
-                    .at("metadata.annotations")
-                    .get("helm.sh/hook")
-                    .text()
-                    .contains("test") =>
-                {
+                _ if hook.contains("test") => {
                     Guess::stated(Kind::Omitted, "it is a test of a Helm chart")
                 }
                 "CronJob" if object.at("spec.suspend").text() == "true" => {
@@ -218,7 +216,7 @@ impl<'a> Cluster<'a> {
                 }
                 // It may use the image of a database for its tools.
                 "CronJob" => Guess::stated(Kind::Service, "a CronJob"),
-                _ if replicas == Some(0) && !objects.of_kinds("ScaledObject").any(is_scaled) => {
+                _ if replicas == Some(0) && !self.is_scaled_by_keda(&object) => {
                     Guess::stated(Kind::Omitted, "it has no replicas")
                 }
                 "DaemonSet" if is_agent(template) => {
@@ -244,6 +242,11 @@ impl<'a> Cluster<'a> {
             }
         }
         Ok(())
+    }
+
+    /// The index of the first workload of a component.
+    pub fn workload_of(&self, component: usize) -> Option<usize> {
+        self.workloads.iter().position(|workload| workload.component == component)
     }
 
     /// The workloads that get the requests of a Service.
@@ -307,8 +310,15 @@ impl<'a> Cluster<'a> {
         groups
     }
 
+    /// KEDA's objects are not read, and take over the number of replicas.
+    fn is_scaled_by_keda(&self, workload: &Object) -> bool {
+        let mut scalers = self.objects.of_kinds("ScaledObject");
+        scalers.any(|scaler| scaler.at("spec.scaleTargetRef.name").text() == workload.name)
+    }
+
     fn add_workload(&mut self, index: usize, head: usize, name: &str) {
         let Workload { object, main, replicas, ref guess, .. } = self.workloads[index];
+        let is_scaled = self.is_scaled_by_keda(&object);
         let at = match head == index {
             true => self.add(name, object.namespace, guess.clone()),
             false => self.workloads[head].component,
@@ -345,10 +355,6 @@ impl<'a> Cluster<'a> {
         let stated =
             object.at(if is_daemon { "status.desiredNumberScheduled" } else { "spec.replicas" });
         let is_known = units::count(stated).is_some() || *stated == Value::NULL && !is_daemon;
-        // KEDA's objects are not read, and take over the number.
-        let mut scalers = self.objects.of_kinds("ScaledObject");
-        let is_scaled =
-            scalers.any(|scaler| scaler.at("spec.scaleTargetRef.name").text() == object.name);
         let are_others_known = head == index || component.stated.has(Aspect::Replicas);
         component.stated.set(Aspect::Replicas, is_known && are_others_known && !is_scaled);
 

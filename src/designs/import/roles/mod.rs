@@ -49,7 +49,7 @@ pub use consumers::{find_consumers, find_idle_consumers, group_competitors, star
 pub use jobs::{connect_workers, is_background, is_worker};
 pub use profiles::set_profiles;
 pub use proxies::{connect_lone_proxy, forwards, guess_backends};
-pub use servers::{MAX_RETRIES, read_directives};
+pub use servers::{MAX_PARTITIONS, MAX_RETRIES, read_directives};
 pub use settings::{drop_links, thin_shared_lists};
 pub use standbys::{EQUAL_SHARES, find_standbys, says_failover};
 

@@ -16,7 +16,7 @@ use crate::value::Value;
 
 /// The most retries of an edge, and the most partitions of a broker.
 pub const MAX_RETRIES: u16 = 100;
-const MAX_PARTITIONS: u16 = 1_000;
+pub const MAX_PARTITIONS: u16 = 1_000;
 
 /// How many requests or jobs a container handles at a time.
 pub struct Workers {

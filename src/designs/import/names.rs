@@ -14,6 +14,11 @@ pub fn is_one_of(word: &str, list: &str) -> bool {
     list.split(' ').any(|it| it == word)
 }
 
+/// Whether one of the words of a text is in a space-separated list. Unlike [`crate::words::has_word`], it knows no plurals.
+pub fn has_exact_word(text: &str, list: &str) -> bool {
+    split(text).iter().any(|word| is_one_of(word, list))
+}
+
 /// Whether a text has a part that looks like a token, a hash or an id.
 pub fn is_generated(text: &str) -> bool {
     /// A name has a number or a port at most, and rarely any digit in a word of this length.
@@ -90,6 +95,12 @@ pub fn key(text: &str) -> String {
     let key = split(text).concat();
     let short = ["service", "svc"].iter().find_map(|suffix| key.strip_suffix(suffix));
     short.filter(|it| !it.is_empty()).unwrap_or(&key).into()
+}
+
+/// The name of a region's zone with this index: `eu-west-1a`, or `east-a`.
+pub fn zone_name(region: &str, index: u8) -> String {
+    let dash = if region.ends_with(|c: char| c.is_ascii_digit()) { "" } else { "-" };
+    format!("{region}{dash}{}", char::from(b'a' + index))
 }
 
 /// A text in one line of at most so many characters.

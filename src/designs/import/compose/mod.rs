@@ -40,7 +40,7 @@ use crate::container::{self, Container};
 use crate::gather::Gather;
 use crate::graph::{Access, Build, Graph, MAX_COMPONENTS, Program};
 use crate::kind::{Basis, Guess, Kind};
-use crate::names::{is_one_of, one_line, split};
+use crate::names::{has_exact_word, is_one_of, one_line};
 use crate::roles::PERIOD;
 use crate::source::Document;
 use crate::value::Value;
@@ -298,9 +298,7 @@ impl<'a> Service<'a> {
         component.aliases.extend(self.hosts());
         self.is_job |= component.guess.basis == Basis::RunsOnce
             || component.guess.kind == Kind::Omitted && container::is_setup(name);
-        let is_scheduler = split(name)
-            .iter()
-            .any(|it| is_one_of(it, "beat celerybeat cron scheduler clock clockwork"));
+        let is_scheduler = has_exact_word(name, "beat celerybeat cron scheduler clock clockwork");
         if is_scheduler && component.guess.kind == Kind::Service && self.ports.is_empty() {
             component.period = Some(PERIOD);
             component.note("guess: its name is that of a scheduler");

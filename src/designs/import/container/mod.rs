@@ -8,7 +8,7 @@ mod schemes;
 use crate::config::Config;
 use crate::graph::Graph;
 use crate::kind::{Basis, Guess, Kind};
-use crate::names::{is_one_of, split, stem};
+use crate::names::{has_exact_word, is_one_of, split, stem};
 use products::{Product, Role};
 
 pub use addresses::{Address, addresses, has_host};
@@ -156,16 +156,9 @@ fn one_off() -> Guess {
 
 /// Whether a name is that of a job that prepares the system.
 pub fn is_setup(name: &str) -> bool {
-    let words = split(name);
-    let is_job = |word: &String| {
-        is_one_of(
-            word,
-            "init initdb initializer setup migrate migration migrations migrator seed seeder bootstrap createbuckets",
-        )
-    };
-    let is_served =
-        words.last().is_some_and(|it| is_one_of(it, "service svc api server app ui web worker"));
-    !is_served && words.iter().any(is_job)
+    const JOBS: &str = "init initdb initializer setup migrate migration migrations migrator seed seeder bootstrap createbuckets";
+    let last = split(name).pop().unwrap_or_default();
+    has_exact_word(name, JOBS) && !is_one_of(&last, "service svc api server app ui web worker")
 }
 
 /// The name of a container's product, if its image or else its name tells it.

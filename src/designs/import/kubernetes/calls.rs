@@ -16,7 +16,7 @@ use crate::container::{self, Address, Reference};
 use crate::gather::Gather;
 use crate::graph::{Arrow, Meaning, Stated};
 use crate::kind::Kind;
-use crate::names::{is_one_of, one_line, split};
+use crate::names::{has_exact_word, is_one_of, one_line, split};
 use crate::place::Place;
 use crate::value::Value;
 
@@ -411,9 +411,7 @@ impl<'a> Cluster<'a> {
     /// Lets the only frontend call the backends that nothing else can reach. Their address is usually in its image.
     pub fn connect_frontend(&mut self) {
         let graph = &self.graph;
-        let is_named = |index: usize, words| {
-            split(&graph.components[index].label).iter().any(|it| is_one_of(it, words))
-        };
+        let is_named = |index: usize, words| has_exact_word(&graph.components[index].label, words);
         let is_front = |it: &usize| graph.kind(*it).is_service() && is_named(*it, FRONTENDS);
         let fronts: Vec<usize> = graph.blocks().into_iter().filter(is_front).collect();
         let [front] = fronts[..] else { return };

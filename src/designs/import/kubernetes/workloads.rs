@@ -11,7 +11,7 @@ use super::objects::{Object, WORKLOADS, at, first, is_same_namespace};
 use crate::container::{self, Container};
 use crate::graph::{Access, Arrow, MAX_COMPONENTS, Meaning, Program};
 use crate::kind::{Guess, Kind};
-use crate::names::{is_one_of, split};
+use crate::names::{has_exact_word, is_one_of, split};
 use crate::units;
 use crate::value::Value;
 
@@ -115,7 +115,7 @@ fn main_container<'a>(name: &str, template: &'a Value<'a>) -> &'a Value<'a> {
             _ if !own.is_empty() && own == default => 0,
             Kind::Router => 3,
             _ if own == name => 1,
-            _ if split(own).iter().any(|it| is_one_of(it, SIDECARS)) => 5,
+            _ if has_exact_word(own, SIDECARS) => 5,
             Kind::Omitted => 4,
             _ => 2,
         }
@@ -459,7 +459,7 @@ impl<'a> Cluster<'a> {
         for sidecar in containers.filter(|it| !std::ptr::eq(*it, main)) {
             let name = sidecar.get("name").text();
             let guess = identify(name, sidecar).0;
-            let is_proxy = split(name).iter().any(|it| is_one_of(it, SIDECARS) || it == "proxy");
+            let is_proxy = has_exact_word(name, SIDECARS) || has_exact_word(name, "proxy");
             match self.graph.kind(component) {
                 Kind::Omitted => {}
                 Kind::Service if guess.kind.is_passive() && !is_proxy => {

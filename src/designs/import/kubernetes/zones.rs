@@ -11,7 +11,7 @@ use super::objects::at;
 use super::workloads::Workload;
 use crate::gather::Gather;
 use crate::kind::Kind;
-use crate::names::{MAX_REGION, name};
+use crate::names::{MAX_REGION, name, zone_name};
 use crate::value::Value;
 
 /// The number of zones if the manifests name fewer.
@@ -74,9 +74,7 @@ impl Cluster<'_> {
             Some((_, number)) => number,
             None => (named.binary_search(&zone).unwrap_or(0) % usize::from(ZONES)) as u16,
         };
-        let dash = if region.ends_with(|c: char| c.is_ascii_digit()) { "" } else { "-" };
-        let renamed =
-            |zone: &str| format!("{region}{dash}{}", char::from(b'a' + number(zone) as u8));
+        let renamed = |zone: &str| zone_name(&region, number(zone) as u8);
         let mut places: Vec<Option<Vec<String>>> =
             vec![Some(Vec::new()); self.graph.components.len()];
         for (workload, pins) in self.workloads.iter().zip(&pins) {

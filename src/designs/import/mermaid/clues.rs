@@ -7,21 +7,8 @@ use crate::words::{self, has_word};
 
 /// The kind of a node in groups with these titles, the innermost first.
 pub fn guess(node: &Node, groups: &[&str], is_linked: bool) -> Guess {
-    let is_legend = |title: &&str| {
-        matches!(
-            &*split(title).concat(),
-            "legend"
-                | "key"
-                | "note"
-                | "notes"
-                | "legende"
-                | "leyenda"
-                | "legenda"
-                | "легенда"
-                | "图例"
-                | "凡例"
-        )
-    };
+    const LEGENDS: &str = "legend key note notes legende leyenda legenda легенда 图例 凡例";
+    let is_legend = |title: &&str| is_one_of(&split(title).concat(), LEGENDS);
     let is_note = |text: &str| {
         split(text)
             .first()

@@ -89,8 +89,7 @@ struct Stroke {
 }
 
 fn near(text: &str) -> &str {
-    let end = (0..=REACH.min(text.len())).rev().find(|it| text.is_char_boundary(*it));
-    &text[..end.unwrap_or(0)]
+    &text[..text.floor_char_boundary(REACH)]
 }
 
 /// The text before a closing mark and the text after it. Marks within leading quotes do not count.

@@ -4,7 +4,7 @@ use language::keys;
 use language::limits::{REGIONS, ZONES};
 
 use crate::graph::{Graph, Setting, Settings};
-use crate::names::{is_one_of, name, split};
+use crate::names::{is_one_of, name, split, zone_name};
 use crate::words::has_word;
 
 const AREAS: &str = "us eu ap sa ca me af il cn europe asia australia northamerica southamerica";
@@ -24,10 +24,7 @@ pub fn settings(groups: &[&str], regions: &mut Vec<(String, u16)>) -> Settings {
         None if regions.len() < REGIONS => regions.push((region.clone(), zones)),
         None => return Vec::new(),
     }
-    let dash = if region.ends_with(|c: char| c.is_ascii_digit()) { "" } else { "-" };
-    let zone = zone.map(|it| {
-        Setting::new(keys::ZONE, format!("{region}{dash}{}", char::from(b'a' + it as u8)))
-    });
+    let zone = zone.map(|index| Setting::new(keys::ZONE, zone_name(&region, index as u8)));
     [Setting::new(keys::REGION, region)].into_iter().chain(zone).collect()
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::COMPOSE;
 use crate::kubernetes::{self, Contents};
-use crate::names::{is_one_of, split};
+use crate::names::has_exact_word;
 use crate::source::{Reference, base_name, has_ending, is_manifest, kustomize_references, text_of};
 use crate::value::Value;
 use crate::{File, compose, yaml};
@@ -103,9 +103,7 @@ fn outline(file: &File) -> Option<Outline> {
 
     match kubernetes::contents(text) {
         Ok(Contents { is_foreign: true, .. }) => None,
-        Ok(Contents { is_patch: true, .. })
-            if split(&file.name).iter().any(|word| is_one_of(word, "patch patches")) =>
-        {
+        Ok(Contents { is_patch: true, .. }) if has_exact_word(&file.name, "patch patches") => {
             Some(Outline::Settings)
         }
         Ok(Contents { workloads, .. }) => Some(Outline::Manifests { workloads }),

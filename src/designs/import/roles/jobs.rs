@@ -4,7 +4,7 @@ use super::{containers, is_called};
 use crate::container::job_queue;
 use crate::graph::{Arrow, Graph, Meaning};
 use crate::kind::{Guess, Kind};
-use crate::names::{is_one_of, split};
+use crate::names::{has_exact_word, is_one_of, split};
 use crate::words::has_word;
 
 /// Words for a process that runs jobs.
@@ -49,7 +49,7 @@ pub fn is_background(graph: &Graph, at: usize) -> bool {
 
 fn is_worker_command(command: &str) -> bool {
     // Web servers have an option for their number of workers.
-    let is_server = split(command).iter().any(|word| is_one_of(word, "gunicorn uvicorn hypercorn"));
+    let is_server = has_exact_word(command, "gunicorn uvicorn hypercorn");
     let is_sign = |word: &String| is_one_of(word, WORKERS) || is_one_of(word, CONSUMERS);
     let mut arguments = command
         .split_whitespace()

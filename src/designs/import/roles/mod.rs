@@ -42,7 +42,7 @@ use kernel::time::Duration;
 
 use crate::graph::Graph;
 use crate::kind::Kind;
-use crate::names::{is_one_of, split};
+use crate::names::has_exact_word;
 
 pub use clients::apply_configuration;
 pub use consumers::{find_consumers, find_idle_consumers, group_competitors, start_pollers};
@@ -58,7 +58,7 @@ pub const PERIOD: Duration = Duration::millis(5_000);
 
 /// Whether a word of a component's name is one of these.
 fn is_called(graph: &Graph, component: usize, words: &str) -> bool {
-    split(&graph.title(component)).iter().any(|word| is_one_of(word, words))
+    has_exact_word(&graph.title(component), words)
 }
 
 /// The components of a kind that are containers, and whose steps no file gives.

@@ -9,7 +9,7 @@ use super::components::Components;
 use super::remark_on;
 use crate::gather::Gather;
 use crate::kind::Kind;
-use crate::names::{MAX_REGION, name};
+use crate::names::{MAX_REGION, name, zone_name};
 
 /// Adds the region, and sets `zone` for each service whose instances state one.
 pub fn place(components: &mut Components) {
@@ -39,8 +39,6 @@ pub fn place(components: &mut Components) {
         .and_then(name)
         .filter(|name| name.len() <= MAX_REGION)
         .unwrap_or("main".into());
-    let dash = if region.ends_with(|c: char| c.is_ascii_digit()) { "" } else { "-" };
-    let in_design = |number: usize| format!("{region}{dash}{}", char::from(b'a' + number as u8));
 
     // Zones keep their letters if the language has all of them.
     let letter = |zone: &&str| match zone.strip_prefix(stem?)?.as_bytes() {
@@ -51,7 +49,8 @@ pub fn place(components: &mut Components) {
     };
     let own: Option<Vec<usize>> = zones.iter().map(letter).collect();
     let numbers = own.unwrap_or_else(|| (0..zones.len()).collect());
-    let renamed = |zone: &str| in_design(numbers[zones.binary_search(&zone).unwrap_or(0)]);
+    let renamed =
+        |zone: &str| zone_name(&region, numbers[zones.binary_search(&zone).unwrap_or(0)] as u8);
     let changes = zones.iter().filter(|zone| renamed(zone) != **zone);
     graph.list(
         "Zones have other names in the design",

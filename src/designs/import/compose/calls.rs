@@ -257,24 +257,15 @@ impl<'a> Calls<'a> {
     /// The service that a local address means if several share a network stack: the one that listens on its port,
     /// or else the only other one.
     fn neighbour(&self, from: usize, address: &Address) -> Option<usize> {
-        let stack = |it: usize| {
-            let service = &self.services[it];
-            service
-                .value
-                .get("network_mode")
-                .text()
-                .strip_prefix("service:")
-                .unwrap_or(service.name)
-        };
+        let stack = |at: usize| self.services[at].network_owner().unwrap_or(self.services[at].name);
         let (port, own) = (address.port?, stack(from));
         let others: Vec<usize> =
             (0..self.services.len()).filter(|it| *it != from && stack(*it) == own).collect();
-        let listens = others.iter().find(|it| self.services[**it].ports.contains(&port));
-        listens
-            .or(others
-                .first()
-                .filter(|_| others.len() == 1 && !self.services[from].ports.contains(&port)))
-            .copied()
+        let listens = |at: &usize| self.services[*at].ports.contains(&port);
+        match others[..] {
+            [only] if !listens(&from) => Some(only),
+            _ => others.into_iter().find(listens),
+        }
     }
 
     /// The service that publishes the port of a local address. If that uses the asker, the address is a link back.
@@ -349,19 +340,17 @@ impl<'a> Calls<'a> {
         }
     }
 
+    /// The services whose addresses are in the text of a file.
+    fn named_in(&self, from: usize, text: &str) -> Vec<usize> {
+        let addresses = container::addresses("", text);
+        addresses.iter().flat_map(|address| self.resolve(from, &address.host)).collect()
+    }
+
     fn guess_calls(&mut self, from: usize, text: &str, why: &str) {
-        for address in container::addresses("", text) {
-            for to in self.resolve(from, &address.host) {
-                self.connect(from, to, why);
-            }
-        }
+        self.named_in(from, text).into_iter().for_each(|to| self.connect(from, to, why));
     }
 
     fn read_file(&mut self, from: usize, text: &str) {
-        for address in container::addresses("", text) {
-            for to in self.resolve(from, &address.host) {
-                self.address(from, to, "");
-            }
-        }
+        self.named_in(from, text).into_iter().for_each(|to| self.address(from, to, ""));
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::Service;
+use crate::container::{COORDINATION, Role, TOOL, by_name};
 use crate::gather::Gather;
 use crate::graph::Graph;
 use crate::kind::{Guess, Kind};
@@ -38,21 +39,17 @@ pub fn apply(graph: &mut Graph, services: &[Service]) {
                 Guess::new(Kind::Router, format!("it mounts a configuration of {proxy}"))
             }
             _ if !has_data && is_one_of(bare, "edge gateway api-gateway") => {
-                Guess::new(Kind::Router, format!("it is called {}", service.name))
+                by_name(Role::Is(Kind::Router), service.name)
             }
             _ if !has_data && waiting[at] > 1 && is_one_of(bare, "discovery registry config") => {
-                let why = "its name says that it is for coordination or configuration";
-                Guess::new(Kind::Omitted, why)
+                by_name(COORDINATION, service.name)
             }
             _ if waiting[at] == 0 && ends("backup backups test tests cli awscli") => {
                 // With a fixed port on the host, or behind a proxy, it has users.
                 if !service.published.is_empty() || !service.public_hosts.is_empty() {
                     continue;
                 }
-                Guess::new(
-                    Kind::Omitted,
-                    "its name says that it is a tool for operators or developers",
-                )
+                by_name(TOOL, service.name)
             }
             _ => continue,
         };

@@ -116,26 +116,19 @@ pub fn read(documents: &[Document], cx: Context) -> Result<Graph, String> {
     let mut calls = Calls::find(&mut graph, &services, &project, &mut files);
     calls.apply_roles();
     let mut unset = calls.unset;
-    for service in
-        services.iter().zip(&graph.components).filter(|it| it.1.is_block()).map(|it| it.0)
-    {
-        let image = (service.image.is_empty() && !service.is_built)
-            .then(|| service.value.get("image").text());
-        unset.extend(
-            image.into_iter().chain([service.replicas()]).flat_map(missing).map(String::from),
-        );
-    }
+    let mut global = Vec::new();
     for (service, component) in
         services.iter().zip(&mut graph.components).filter(|(_, own)| own.is_block())
     {
+        if service.image.is_empty() && !service.is_built {
+            unset.extend(missing(service.value.get("image").text()).map(String::from));
+        }
+        unset.extend(missing(service.replicas()).map(String::from));
+        global.extend((service.mode() == "global").then_some(service.name));
         service.configure(component, &project, &mut files);
     }
     container::join_clusters(&mut graph);
     unmodelled::remark(&mut graph, &services);
-    let global = services.iter().zip(&graph.components);
-    let global =
-        global.filter(|(service, component)| service.mode() == "global" && component.is_block());
-    let global: Vec<&str> = global.map(|(service, _)| service.name).collect();
     graph.list("These run once on each machine, and no file says how many there are, so each has one replica", global);
     let head = "These files cannot be read, so their services and addresses are missing";
     graph.list(head, files.missing);
@@ -188,14 +181,10 @@ fn apply_profiles(
         let own = profiles(service);
         own.is_empty() || active.iter().any(|it| it == "*" || own.contains(it))
     };
-    let own: Vec<&Service> = services
-        .iter()
-        .zip(0..)
-        .filter(|it| graph.kind(it.1) == Kind::Service)
-        .map(|it| it.0)
-        .collect();
-    if let (Some(first), true) =
-        (own.first(), chosen.is_empty() && !own.iter().any(|it| runs(it, &active)))
+    let own = Vec::from_iter(graph.of_kind(Kind::Service).into_iter().map(|at| &services[at]));
+    if let Some(first) = own.first()
+        && chosen.is_empty()
+        && !own.iter().any(|it| runs(it, &active))
     {
         let profile = profiles(first).swap_remove(0);
         graph.remark(format!(
@@ -368,6 +357,11 @@ impl<'a> Service<'a> {
             self.value.get("environment"),
         ];
         maps.into_iter().flat_map(Value::fields).map(|(key, value)| (&**key, value.text()))
+    }
+
+    /// The name of the service whose network stack it uses.
+    fn network_owner(&self) -> Option<&'a str> {
+        self.value.get("network_mode").text().strip_prefix("service:")
     }
 
     fn is_in(&self, network: &str) -> bool {

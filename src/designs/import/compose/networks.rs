@@ -66,7 +66,7 @@ impl<'a> Networks<'a> {
 
 /// The keys of the networks of a service, if they are known.
 fn keys<'a>(service: &Service<'a>, all: &[Service<'a>]) -> Option<Vec<&'a str>> {
-    let host = service.value.get("network_mode").text().strip_prefix("service:");
+    let host = service.network_owner();
     let owner =
         host.and_then(|name| all.iter().find(|other| other.name == name)).unwrap_or(service).value;
     let listed = owner.get("networks").fields();

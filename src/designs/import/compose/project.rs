@@ -164,13 +164,8 @@ impl<'a> Files<'a> {
                     let place =
                         path.as_deref().map_or(config.get("content").place(), Place::top_of);
                     let text = path.and_then(|path| self.get(&path));
-                    (
-                        name.to_string(),
-                        placed(
-                            plain(text.as_deref().unwrap_or(config.get("content").text())),
-                            place,
-                        ),
-                    )
+                    let text = plain(text.as_deref().unwrap_or(config.get("content").text()));
+                    (name.to_string(), placed(text, place))
                 });
                 project.configs = merge(project.configs, map(configs));
                 project.networks =
@@ -249,13 +244,11 @@ impl<'a> Files<'a> {
                 "The service {name} extends itself, or more than {MAX_DEPTH} others in a row"
             ));
         }
-        let inherit = |files: &mut Self, all: &Value, home: &str| match all
-            .fields()
-            .iter()
-            .any(|it| it.0 == base)
-        {
-            true => files.extended(all, &base, home, variables, depth + 1),
-            false => Err(format!("The service {name} extends {base}, which is not defined")),
+        let inherit = |files: &mut Self, all: &Value, home: &str| {
+            if all.fields().iter().all(|(own, _)| *own != base) {
+                return Err(format!("The service {name} extends {base}, which is not defined"));
+            }
+            files.extended(all, &base, home, variables, depth + 1)
         };
         let inherited = if file.is_empty() {
             inherit(self, all, home)?

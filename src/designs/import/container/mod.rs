@@ -9,10 +9,11 @@ use crate::config::Config;
 use crate::graph::Graph;
 use crate::kind::{Basis, Guess, Kind};
 use crate::names::{has_exact_word, is_one_of, split, stem};
-use products::{Product, Role};
+use products::Product;
 
 pub use addresses::{Address, addresses, has_host};
 pub use clusters::join_clusters;
+pub use products::{COORDINATION, Role, TOOL};
 pub use schemes::{Reference, identify_by_schemes};
 
 /// What tells the kind of a container.
@@ -52,20 +53,18 @@ pub fn guess(container: &Container) -> Guess {
             && (has(&words, "sentinel zookeeper arbiter nsqlookupd namesrv")
                 || has(&command, "sentinel"))
         {
-            return with(products::COORDINATION, String::new());
+            return with(COORDINATION, String::new());
         } else if is_server && ends("cli client backup backups dump console nsqadmin") {
-            return with(products::TOOL, String::new());
+            return with(TOOL, String::new());
         } else if is_server && is_setup(name) {
             return one_off();
         } else if role == Role::Is(Kind::Cache) && product != "memcached" && ends("broker queue") {
             return Guess::new(Kind::Broker, format!("it is {product}, and called {name}"));
         } else if !has(&command, "flower") {
-            let is_plain = role == Role::Is(Kind::Service);
-            return with(
-                role,
-                if is_plain { String::new() } else { format!("its image is {product}") },
-            )
-            .based_on(Basis::Image);
+            return match role {
+                Role::Is(Kind::Service) => Guess::default(),
+                _ => with(role, format!("its image is {product}")).based_on(Basis::Image),
+            };
         }
     }
     let exports = |text: &str| {
@@ -84,7 +83,7 @@ pub fn guess(container: &Container) -> Guess {
             && has(&command, "build css webpack tsc")
         || path.starts_with("selenium/")
     {
-        return with(products::TOOL, String::new());
+        return with(TOOL, String::new());
     } else if is_setup(name) && container.ports.is_empty() {
         return one_off();
     }
@@ -94,14 +93,8 @@ pub fn guess(container: &Container) -> Guess {
         .map(|it| unnumbered(it))
         .filter(|it| !it.is_empty() && !is_one_of(it, QUALIFIERS));
     let bare = bare.collect::<Vec<_>>().join("-");
-    // The names of monitoring products and tools are also ordinary words, so a guess by name says so.
-    match products::named(&bare).map(|it| it.1) {
-        Some(Role::Is(Kind::Service)) => return Guess::default(),
-        Some(Role::Is(kind)) => return Guess::new(kind, called),
-        Some(Role::Aside(what)) => {
-            return Guess::new(Kind::Omitted, format!("its name says that it is {what}"));
-        }
-        None => {}
+    if let Some((_, role)) = products::named(&bare) {
+        return by_name(role, name);
     }
     if is_one_of(&bare, "otel-collector otelcol otel") {
         return with(products::MONITORING, String::new());
@@ -109,10 +102,7 @@ pub fn guess(container: &Container) -> Guess {
     let registries =
         "configserver discoveryserver eurekaserver namingserver serviceregistry servicediscovery";
     if is_one_of(&words.concat(), registries) {
-        return Guess::new(
-            Kind::Omitted,
-            "its name says that it is for coordination or configuration",
-        );
+        return by_name(COORDINATION, name);
     }
     let listens = container.ports.iter().find_map(|port| Some((port, products::of_port(*port)?)));
     let serves_web =
@@ -149,6 +139,16 @@ pub fn guess(container: &Container) -> Guess {
     }
 }
 
+/// The guess for a container that only its name gives a role. The names of monitoring products and tools are also
+/// ordinary words, so the reason says so.
+pub fn by_name(role: Role, name: &str) -> Guess {
+    match role {
+        Role::Is(Kind::Service) => Guess::default(),
+        Role::Is(kind) => Guess::new(kind, format!("it is called {name}")),
+        Role::Aside(what) => Guess::new(Kind::Omitted, format!("its name says that it is {what}")),
+    }
+}
+
 /// The guess for a job that runs once, which is left out.
 fn one_off() -> Guess {
     Guess::new(Kind::Omitted, "it looks like a job that runs once").based_on(Basis::RunsOnce)
@@ -163,8 +163,8 @@ pub fn is_setup(name: &str) -> bool {
 
 /// The name of a container's product, if its image or else its name tells it.
 pub fn product(container: &Container) -> Option<&'static str> {
-    let by_name = || products::named(stem(container.name).unwrap_or(container.name));
-    products::of_image(&path(container.image)).or_else(by_name).map(|it| it.0)
+    let named = || products::named(stem(container.name).unwrap_or(container.name));
+    products::of_image(&path(container.image)).or_else(named).map(|it| it.0)
 }
 
 /// The kind of a host that no file declares, from the address and the key of its setting. `None` if nothing

@@ -1,12 +1,12 @@
 //! Makes components of the services that have spans, and of the peers that spans call.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use language::assumptions::Aspect;
 
 use super::conventions::{Peer, is_address, product_kind};
 use super::servers::Servers;
-use super::spans::{NAMELESS, Numbering, SpanKind, Spans};
+use super::spans::{NAMELESS, SpanKind, Spans};
 use super::tree::Tree;
 use crate::container::data_product_in;
 use crate::gather::Gather;
@@ -26,7 +26,7 @@ pub struct Components<'a> {
     /// The component of each peer, once it is known.
     of_peer: Vec<Option<usize>>,
     /// The names and hosts of services, and for each the component.
-    hosts: (Numbering, Vec<Option<usize>>),
+    hosts: BTreeMap<String, Option<usize>>,
     servers: Servers<'a>,
     /// The first component without spans of its own.
     pub first_peer: usize,
@@ -119,9 +119,7 @@ impl<'a> Components<'a> {
     }
 
     fn host(&mut self, name: &str) -> &mut Option<usize> {
-        let number = self.hosts.0.of(&key(short(name)));
-        self.hosts.1.resize(self.hosts.0.texts.len(), None);
-        &mut self.hosts.1[number]
+        self.hosts.entry(key(short(name))).or_default()
     }
 
     /// Notes that a call of a peer has reached a service.

@@ -60,8 +60,6 @@ mod unmodelled;
 mod work;
 mod zones;
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use kernel::order::{by_key, quantile};
 use kernel::prose;
 use kernel::time::Duration;
@@ -136,7 +134,7 @@ fn describe(graph: &mut Graph, requests: &mut [Request]) {
     let head = "A design has one network latency, so slower connections count as work of";
     remark_on(graph, head, work::distant_callers(requests, network));
     let can_fail = add_errors(graph, requests, &operations);
-    let (retries, crowded, hedging) = (BTreeMap::new(), BTreeSet::new(), BTreeSet::new());
+    let (retries, crowded, hedging) = Default::default();
     let mut evidence =
         Evidence { requests, operations: &operations, can_fail, retries, crowded, hedging };
     for operation in &operations {

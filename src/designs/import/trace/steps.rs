@@ -47,6 +47,15 @@ struct Stage {
     overlap: Overlap,
 }
 
+impl Stage {
+    /// A single call of an operation, or a round of a pool.
+    fn of(calls: &[ObservedCall], callee: usize, wait: Wait) -> Stage {
+        let failed = calls.iter().any(|call| call.failed);
+        let overlap = if calls.len() > 1 { Overlap::Pooled } else { Overlap::Whole };
+        Stage { callees: vec![callee; calls.len()], wait, times: 1, failed, overlap }
+    }
+}
+
 /// How the calls of a stage overlap in the trace.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Overlap {
@@ -57,24 +66,22 @@ enum Overlap {
     Pooled,
 }
 
-/// The stages of all requests that become one step.
-struct Slot {
-    /// For each request with it: the request, its place among the stages, and the stage.
-    seen: Vec<(usize, u64, Stage)>,
-}
+/// The stages of all requests that become one step. For each request with it: the request, its place among the
+/// stages, and the stage.
+type Slot = Vec<(usize, u64, Stage)>;
 
 impl Evidence<'_> {
     /// The steps of an operation, without its work.
     pub fn steps(&mut self, operation: &Observed) -> Vec<Step> {
         let own = &operation.requests;
         let mut slots = self.slots(own);
-        by_key(&mut slots, |it| u64::MAX - it.seen.len() as u64);
+        by_key(&mut slots, |it| u64::MAX - it.len() as u64);
         // Requests that fail may have ended early, so the others say how often a call is made.
         let succeeded = own.iter().filter(|it| !self.requests[**it].failed).count();
         let mut explained = BTreeSet::new();
         let mut steps: Vec<(u64, Step, BTreeSet<usize>)> = Vec::new();
         let mut size = 3;
-        for Slot { seen } in &slots {
+        for seen in &slots {
             let good = seen.iter().filter(|it| !self.requests[it.0].failed).count();
             let often = if good > 0 { (good, succeeded) } else { (seen.len(), own.len()) };
             let failures = || seen.iter().filter(|it| it.2.failed).map(|it| it.0);
@@ -184,9 +191,9 @@ impl Evidence<'_> {
                 loop {
                     let at = *keys.entry(key.clone()).or_insert(slots.len());
                     if at == slots.len() {
-                        slots.push(Slot { seen: Vec::new() });
+                        slots.push(Slot::new());
                     }
-                    match slots[at].seen.last_mut().filter(|it| it.0 == *request) {
+                    match slots[at].last_mut().filter(|it| it.0 == *request) {
                         Some(_) if is_ordered => *key.last_mut().unwrap_or(&mut 0) += 1,
                         Some((_, _, earlier)) => {
                             earlier.times += stage.times;
@@ -194,11 +201,7 @@ impl Evidence<'_> {
                             break;
                         }
                         None => {
-                            break slots[at].seen.push((
-                                *request,
-                                (2 * place + 1) * 500 / count,
-                                stage,
-                            ));
+                            break slots[at].push((*request, (2 * place + 1) * 500 / count, stage));
                         }
                     }
                 }
@@ -231,13 +234,7 @@ impl Evidence<'_> {
                 let is_alone =
                     calls.get(searched).is_none_or(|it| Some(it.start.midpoint(it.end)) >= end);
                 if is_alone && (2..run.len()).contains(&width) {
-                    stages.extend(run.chunks(width).map(|round| Stage {
-                        callees: vec![callee; round.len()],
-                        wait,
-                        times: 1,
-                        failed: round.iter().any(|it| it.failed),
-                        overlap: if round.len() > 1 { Overlap::Pooled } else { Overlap::Whole },
-                    }));
+                    stages.extend(run.chunks(width).map(|round| Stage::of(round, callee, wait)));
                     (pooled, first_end, last_end) = (searched, 0, 0);
                     continue;
                 }
@@ -259,13 +256,7 @@ impl Evidence<'_> {
                     (stages.len(), call.start.midpoint(call.end), call.end);
                 earliest_end = call.end;
             }
-            stages.push(Stage {
-                callees: vec![callee],
-                wait,
-                times: 1,
-                failed: call.failed,
-                overlap: Overlap::Whole,
-            });
+            stages.push(Stage::of(&[*call], callee, wait));
         }
         stages.iter_mut().for_each(|it| by_key(&mut it.callees, |it| *it as u64));
         stages.dedup_by(|next, last| {

@@ -4,30 +4,41 @@ use super::parsed;
 use crate::{File, Options, import_files};
 
 /// OTLP for the spans of a trace. Each line has an id, the parent's, a service, a name, a kind, the start and the end
-/// in microseconds, and attributes; `link=` is a link.
+/// in microseconds, and attributes; `link=` is a link, and `@` marks an attribute of the resource.
 fn trace(number: u64, lines: &str) -> String {
     let span = |line: &str| {
         let words: Vec<&str> = line.split_whitespace().collect();
         let [id, parent, service, name, kind, start, end] = words[..7] else { panic!("{line}") };
         let time = |it: &str| (100_000 * number + it.parse::<u64>().expect(line) + 1) * 1_000;
-        let pair = |key, value| format!(r#"{{"key":"{key}","value":{{"stringValue":"{value}"}}}}"#);
         let pairs = words[7..].iter().filter_map(|it| it.split_once('='));
-        let link = pairs.clone().find(|it| it.0 == "link").map_or("", |it| it.1);
+        let resource =
+            pairs.clone().filter_map(|(key, value)| Some((key.strip_prefix('@')?, value)));
+        let resource = resource.chain([("service.name", service.trim_matches('-'))]);
+        // A link within a trace need not name it.
+        let own = if number.is_multiple_of(2) { String::new() } else { format!("f{number}") };
+        let links = pairs.clone().filter(|it| it.0 == "link");
+        let links = links.map(|it| format!(r#"{{"traceId":"{own}","spanId":"{}"}}"#, it.1));
         format!(
             r#"{{"resourceSpans":[{{"resource":{{"attributes":[{}]}},"scopeSpans":[{{"spans":[{{"traceId":"f{number}",
-            "spanId":"{id}","parentSpanId":"{parent}","name":"{name}","kind":{kind},"links":[{{"spanId":"{link}"}}],
+            "spanId":"{id}","parentSpanId":"{parent}","name":"{name}","kind":{kind},"links":[{}],
             "startTimeUnixNano":{},"endTimeUnixNano":{},"attributes":[{}]}}]}}]}}]}}"#,
-            pair("service.name", service.trim_matches('-')),
+            attributes(resource),
+            Vec::from_iter(links).join(","),
             time(start),
             time(end),
-            pairs.map(|it| pair(it.0, it.1)).collect::<Vec<_>>().join(",")
+            attributes(pairs.filter(|it| !it.0.starts_with('@')))
         )
     };
     lines.lines().map(span).collect::<Vec<_>>().join("\n") + "\n"
 }
 
+pub fn attributes<'a>(pairs: impl Iterator<Item = (&'a str, &'a str)>) -> String {
+    let pair = |(key, value)| format!(r#"{{"key":"{key}","value":{{"stringValue":"{value}"}}}}"#);
+    Vec::from_iter(pairs.map(pair)).join(",")
+}
+
 /// Ten traces a second.
-fn traces(count: u64, lines: impl Fn(u64) -> String) -> String {
+pub fn traces(count: u64, lines: impl Fn(u64) -> String) -> String {
     (0..count).map(|it| trace(it, &lines(it))).collect()
 }
 

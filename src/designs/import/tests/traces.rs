@@ -35,10 +35,6 @@ impl Shop {
     ) -> u32 {
         self.spans += 1;
         let id = self.spans;
-        let attribute = |(key, value): &(&str, &str)| {
-            format!("{{\"key\":\"{key}\",\"value\":{{\"stringValue\":\"{value}\"}}}}")
-        };
-        let attributes: Vec<String> = attributes.iter().map(attribute).collect();
         let parent = if parent == 0 { String::new() } else { format!("{parent:016x}") };
         // Some exporters write times as numbers.
         let quote = if id.is_multiple_of(2) { "\"" } else { "" };
@@ -49,7 +45,7 @@ impl Shop {
              \"name\":\"{name}\",\"kind\":{kind},\"startTimeUnixNano\":{quote}17{start:014}000{quote},\
              \"endTimeUnixNano\":{quote}17{end:014}000{quote},\"attributes\":[{}],\"status\":{{}},\
              \"flags\":1.5}}]}}]}}]}}\n",
-            attributes.join(",")
+            super::spans::attributes(attributes.iter().copied())
         );
         id
     }
@@ -98,7 +94,6 @@ fn shop(requests: u32) -> String {
 fn a_trace_gives_calls_in_their_order_and_times() {
     let imported = import(&shop(1_500)).expect("it is a trace");
     let text = &imported.scenario;
-    println!("{text}{:?}", imported.remarks);
     parsed(&imported.scenario);
     for line in [
         "load users open 20/s",

@@ -1,5 +1,6 @@
 //! What is guessed from arrows and names, whatever their format.
 
+use super::assert_phrases;
 use crate::{Kind, Options, Report};
 
 fn corrected(arrows: &str, kinds: &[(&str, Kind)]) -> Result<Report, String> {
@@ -8,11 +9,8 @@ fn corrected(arrows: &str, kinds: &[(&str, Kind)]) -> Result<Report, String> {
 }
 
 #[track_caller]
-fn has(arrows: &str, expected: &[&str]) -> String {
-    let report = corrected(arrows, &[]).expect("a flowchart");
-    let text = format!("{}{}", report.scenario, report.remarks.join("\n"));
-    expected.iter().for_each(|it| assert!(text.contains(it), "{it}\n{text}"));
-    text
+fn has(arrows: &str, phrases: &[&str]) {
+    assert_phrases(&corrected(arrows, &[]).expect("a flowchart"), phrases);
 }
 
 #[test]
@@ -20,26 +18,20 @@ fn a_load_balancer_chooses_one_server() {
     let servers =
         "user --> lb[Load Balancer] --> a[App Server 1] & b[App Server 2]\na & b --> db[(Orders)]";
     has(servers, &["service app-server replicas=2", "edge app-server -> orders"]);
-    let different = has(
-        "user --> gw[API Gateway] --> a[Service A] & b[Service B] & c[Service C]",
-        &["if 33%", "else if 50%"],
-    );
-    assert!(!different.contains("replicas="), "{different}");
+    let different = "user --> gw[API Gateway] --> a[Service A] & b[Service B] & c[Service C]";
+    has(different, &["if 33%", "else if 50%", "!replicas="]);
 }
 
 #[test]
 fn a_store_belongs_to_the_service_whose_name_it_has() {
-    let text = has(
-        "carts\norder-service\norders-db[(orders-db)]\nmain[(main)]",
-        &["edge order-service -> orders-db", "who uses main"],
-    );
-    assert!(!text.contains("edge carts ->"), "{text}");
+    let parts = "carts\norder-service\norders-db[(orders-db)]\nmain[(main)]";
+    has(parts, &["edge order-service -> orders-db", "who uses main", "!edge carts ->"]);
 }
 
 #[test]
 fn services_can_call_each_other() {
     has("shop --> pay\npay --> shop", &["edge shop -> pay", "edge pay -> shop", "shop.callback"]);
-    assert!(!has("shop --> pay\npay -->|response| shop", &[]).contains("edge pay -> shop"));
+    has("shop --> pay\npay -->|response| shop", &["!edge pay -> shop"]);
 }
 
 #[test]
@@ -55,10 +47,7 @@ fn a_correction_changes_the_kind_and_no_name() {
     let arrows = "api --> ledger\napi --> Grafana";
     let report = corrected(arrows, &[("ledger", Kind::Cache), ("Grafana", Kind::External)])
         .expect("known names");
-    assert!(
-        report.scenario.contains("cache ledger") && report.scenario.contains("external grafana"),
-        "{report:?}"
-    );
+    assert_phrases(&report, &["cache ledger", "external grafana"]);
     let error = corrected(arrows, &[("leger", Kind::Cache)]).expect_err("an unknown name");
     assert_eq!(error, "There is no part “leger”; there are api, ledger, grafana");
 }

@@ -1,6 +1,7 @@
 //! Tests of Compose files: the specification, and the guesses about containers.
 
 use super::assert_phrases;
+use super::kubernetes::remarked;
 use crate::container::addresses;
 use crate::{File, Kind, Options, Report, import_files};
 
@@ -11,7 +12,7 @@ fn project(files: &[(&str, &str)], given: usize, options: &Options) -> Result<Re
     import_files(&files, options, &read)
 }
 
-fn with(files: &[(&str, &str)], given: usize) -> Report {
+pub fn with(files: &[(&str, &str)], given: usize) -> Report {
     project(files, given, &Options::default()).expect("it is a project")
 }
 
@@ -28,10 +29,6 @@ fn callees(report: &Report, block: &str) -> String {
 
 fn kind(report: &Report, name: &str) -> Kind {
     report.parts.iter().find(|it| it.label == name).expect(name).kind
-}
-
-fn remarks(report: &Report, words: &str) -> bool {
-    report.remarks.iter().any(|it| it.contains(words))
 }
 
 #[test]
@@ -57,7 +54,7 @@ fn only_unset_variables_that_matter_are_named() {
     let report = services(
         "  web: {build: ., environment: ['URL_DB=postgres://u:${PASSWORD}@${WHERE}:${PORT}/x']}",
     );
-    assert!(remarks(&report, "wrong: WHERE") && !remarks(&report, "PASSWORD"), "{report:?}");
+    assert_phrases(&report, &["wrong: WHERE", "!PASSWORD"]);
 }
 
 #[test]
@@ -97,7 +94,7 @@ fn referenced_files_are_read_from_their_own_folders() {
         let report = with(&files, given);
         assert_eq!(callees(&report, "web"), "main other");
         assert_eq!(kind(&report, "main"), Kind::Store);
-        assert!(remarks(&report, "p/gone.yml"), "{report:?}");
+        remarked(&report, "p/gone.yml");
     }
 }
 
@@ -192,7 +189,7 @@ fn workers_jobs_proxies_and_clusters_have_their_roles() {
     );
     assert_eq!(["edge", "web"].map(|it| callees(&report, it)), ["web", "db kafka1 redis"]);
     assert_phrases(&report, &["on redis.message", "stands for: kafka1, kafka2"]);
-    assert!(remarks(&report, "order the start: web → edge, jobs → web"), "{report:?}");
+    remarked(&report, "order the start: web → edge, jobs → web");
 }
 
 #[test]
@@ -239,7 +236,7 @@ fn replicas_schedulers_and_shared_networks_are_recognised() {
   api: {build: ./api, network_mode: 'service:vpn', expose: [9000]}
   beat: {build: ., depends_on: [main]}",
     );
-    assert!(remarks(&report, "The block main stands for: main, spare"), "{report:?}");
+    remarked(&report, "The block main stands for: main, spare");
     assert_phrases(&report, &["cron beat-schedule every", " -> api ", "!api-users"]);
 }
 
@@ -346,7 +343,7 @@ fn a_dependency_without_an_address_is_a_guess_or_only_an_order() {
     );
     assert_eq!(callees(&report, "shop"), "login stock");
     assert_eq!(callees(&report, "live"), "db");
-    assert!(remarks(&report, "order the start: shop → people, live → stock"));
+    remarked(&report, "order the start: shop → people, live → stock");
     let count = |words| report.scenario.matches(words).count();
     assert_eq!(count("depends_on may only order the start"), 1, "{}", report.scenario);
     assert_eq!(count("no file names a call to or from it"), 1);
@@ -406,7 +403,7 @@ fn a_sample_stands_in_for_missing_variables() {
     let sample = (".env.example", "STOCK_URL=http://stock");
     let report = with(&[main, sample], 1);
     assert_eq!(callees(&report, "shop"), "stock");
-    assert!(remarks(&report, "a guess: .env.example"));
+    remarked(&report, "a guess: .env.example");
     assert_eq!(callees(&with(&[main, sample, (".env", "")], 1), "shop"), "");
 }
 

@@ -1,14 +1,11 @@
 //! The permissions that routes of the Gateway API need.
 
-use super::kubernetes::{app, object, read};
+use super::kubernetes::{app, object, read, specified};
 
 /// The remarks on a route in `web`, from a gateway in `infra` to a Service in `depot`.
 fn remarks(listener: &str, others: &str) -> String {
-    let gateway = object(
-        "Gateway",
-        "edge, namespace: infra",
-        &format!("spec: {{listeners: [{{{listener}}}]}}"),
-    );
+    let gateway =
+        specified("Gateway", "edge, namespace: infra", &format!("listeners: [{{{listener}}}]"));
     let spec = "spec: {parentRefs: [{name: edge, namespace: infra, sectionName: http}], \
                 rules: [{backendRefs: [{name: stock, namespace: depot}]}]}";
     let route = object("HTTPRoute", "shop, namespace: web", spec);
@@ -31,12 +28,9 @@ fn a_listener_must_allow_a_route() {
         (selected.into(), String::new(), false, true),
     ] {
         let remarks = remarks(&listener, &others);
-        assert_eq!(remarks.contains("No listener allows"), is_refused, "{listener}: {remarks}");
-        assert_eq!(
-            remarks.contains("selector in allowedRoutes"),
-            is_unknown,
-            "{listener}: {remarks}"
-        );
+        let found =
+            ["No listener allows", "selector in allowedRoutes"].map(|it| remarks.contains(it));
+        assert_eq!(found, [is_refused, is_unknown], "{listener}: {remarks}");
     }
 }
 

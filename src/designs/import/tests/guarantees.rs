@@ -8,9 +8,10 @@ use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use scenario::Scenario;
 
+use super::imported;
 use crate::graph::{Act, Arrow, Call, Component, Graph, Meaning, Step};
 use crate::kind::{Guess, Kind};
-use crate::{Connection, File, Options, Report, import_files, report};
+use crate::{Connection, Options, Report, report};
 
 /// Names that suggest each kind, keywords of the language, names of replicas and implied blocks, and other scripts.
 const NAMES: &str = "User|Browser|Load Balancer|nginx|API Gateway|web|web0|web1|web-2|Web|web-autoscaler|s3|s3-0|\
@@ -143,17 +144,17 @@ proptest! {
             text += &format!("n{from} -->{label} n{to}\n");
             pairs.push((from, to));
         }
-        let (files, mut options) = ([File::new("", text)], Options::default());
-        if let Ok(first) = import_files(&files, &options, &|_| None) {
+        let mut options = Options::default();
+        if let Ok(first) = imported(&[&text], &options) {
             prop_assert_eq!(first.parts.len(), nodes.len());
             options.kinds = corrections.iter().map(|(at, kind)| (at.get(&first.parts).name.clone(), *kind)).collect();
         }
-        let listed = import_files(&files, &options, &|_| None).map(|report| report.arrows).unwrap_or_default();
+        let listed = imported(&[&text], &options).map(|report| report.arrows).unwrap_or_default();
         for (arrow, choice) in choices.iter().filter(|_| !listed.is_empty()) {
             let Connection { from, to, choices, .. } = arrow.get(&listed);
             options.arrows.push(Connection::new(from, to, *choice.get(choices)));
         }
-        check(import_files(&files, &options, &|_| None), &pairs)?;
+        check(imported(&[&text], &options), &pairs)?;
     }
 
     /// Everything that any reader can say, in any combination.
@@ -298,8 +299,8 @@ fn large_systems() {
     ] {
         let nodes = (0..count).map(|it| format!("s{it}x\n"));
         let lines = nodes.chain(arrows.iter().map(|(from, to)| format!("s{from}x --> s{to}x\n")));
-        let files = [File::new("", format!("flowchart TD\n{}", lines.collect::<String>()))];
-        let report = import_files(&files, &Options::default(), &|_| None).expect("a flowchart");
+        let text = format!("flowchart TD\n{}", lines.collect::<String>());
+        let report = imported(&[&text], &Options::default()).expect("a flowchart");
         assert_eq!(breach(&report, &arrows), None, "{count}");
         assert!(report.remarks.len() < 5, "{:?}", report.remarks);
     }
@@ -307,8 +308,8 @@ fn large_systems() {
 
 #[test]
 fn each_breach_is_noticed() {
-    let files = [File::new("", "flowchart LR\n  web --> api --> db[(Orders)]\n  api --> Grafana")];
-    let report = import_files(&files, &Options::default(), &|_| None).expect("a flowchart");
+    let text = "flowchart LR\n  web --> api --> db[(Orders)]\n  api --> Grafana";
+    let report = imported(&[text], &Options::default()).expect("a flowchart");
     let arrows = [(0, 1), (1, 2), (1, 3)];
     assert_eq!(breach(&report, &arrows), None);
     let edited = |from: &str, to: &str| Report {

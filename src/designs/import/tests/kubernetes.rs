@@ -1,7 +1,7 @@
 //! Tests of Kubernetes manifests, alone and together with a trace.
 
 use super::{assert_holds, imported, unmarked};
-use crate::{Imported, Options, import};
+use crate::{Options, Report, import};
 
 /// An object whose `metadata` may go on after its name.
 pub fn object(kind: &str, name: &str, rest: &str) -> String {
@@ -27,15 +27,15 @@ pub fn calling(name: &str, key: &str, value: &str) -> String {
 }
 
 /// Imports some files, and checks that the design keeps its promises.
-pub fn read(texts: &[&str]) -> Imported {
+pub fn read(texts: &[&str]) -> Report {
     let report = imported(texts, &Options::default()).expect("it can be read");
     assert_holds(&report.scenario);
-    Imported { scenario: report.scenario, remarks: report.remarks }
+    report
 }
 
 /// Asserts that a line with this start has the words, or lacks those that begin with `!`.
 #[track_caller]
-pub fn expect(imported: &Imported, start: &str, words: &str) {
+pub fn expect(imported: &Report, start: &str, words: &str) {
     let text = unmarked(&imported.scenario);
     let mut lines = text.lines().map(|it| format!("{} ", it.trim()));
     let line = lines.find(|it| it.starts_with(&format!("{start} ")));
@@ -47,7 +47,7 @@ pub fn expect(imported: &Imported, start: &str, words: &str) {
 }
 
 #[track_caller]
-pub fn remarked(imported: &Imported, words: &str) {
+pub fn remarked(imported: &Report, words: &str) {
     assert!(imported.remarks.iter().any(|it| it.contains(words)), "{:?}", imported.remarks);
 }
 
@@ -267,7 +267,7 @@ fn manifests_give_the_structure_and_a_trace_the_times() {
     expect(&design, "edge checkoutservice -> paymentservice", "deadline=4s retries=2");
     expect(&design, "edge ingress -> frontend", "");
     // No load and no work is added or lost.
-    let pieces = |it: &Imported, start: &str| {
+    let pieces = |it: &Report, start: &str| {
         let code = it.scenario.lines().filter_map(|it| it.split('#').next());
         let all = code.flat_map(|it| it.split([':', ';'])).map(str::trim);
         let mut found: Vec<String> =

@@ -1,7 +1,7 @@
 //! Tests of Istio, the Gateway API and Ingresses, against what their specifications say.
 
 use super::kubernetes::{app, calling, expect, object, read, remarked, specified};
-use crate::Imported;
+use crate::Report;
 
 const TO_STOCK: &str = "route: [{destination: {host: stock}}]";
 
@@ -60,7 +60,7 @@ fn ingress(name: &str, annotations: &str, path: &str, service: &str) -> String {
 
 /// Asserts that the edge from the shop to the stock has some [words](expect), and returns the design.
 #[track_caller]
-fn edge_has(manifests: &[&str], words: &str) -> Imported {
+fn edge_has(manifests: &[&str], words: &str) -> Report {
     let design = read(manifests);
     expect(&design, "edge shop -> stock", words);
     design
@@ -68,7 +68,7 @@ fn edge_has(manifests: &[&str], words: &str) -> Imported {
 
 /// Asserts that the design has each text, or lacks those that begin with `!`. Comments and line breaks do not count.
 #[track_caller]
-fn has(design: &Imported, texts: &[&str]) {
+fn has(design: &Report, texts: &[&str]) {
     let code = super::code(&design.scenario);
     for text in texts {
         let has = code.contains(text.trim_start_matches('!'));

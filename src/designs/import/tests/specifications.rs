@@ -102,22 +102,12 @@ fn pasted_files_are_read_as_they_were_typed() {
     let curled = |text: &str| {
         let curl = |(index, c): (usize, char)| {
             let opens = text[..index].ends_with([' ', '[', '(', '{', '|', ',']);
-            match c {
-                '"' => {
-                    if opens {
-                        '“'
-                    } else {
-                        '”'
-                    }
-                }
-                '\'' => {
-                    if opens {
-                        '‘'
-                    } else {
-                        '’'
-                    }
-                }
-                other => other,
+            match (c, opens) {
+                ('"', true) => '“',
+                ('"', false) => '”',
+                ('\'', true) => '‘',
+                ('\'', false) => '’',
+                _ => c,
             }
         };
         String::from_iter(text.char_indices().map(curl))

@@ -1,8 +1,8 @@
 //! What files state reaches the design, and who gets users. The review's tests have the spellings of each setting.
 
+use super::compose::with;
 use super::kubernetes::{app, expect, object, read};
 use super::{assert_phrases, gives};
-use crate::{File, Options, import_files};
 
 #[test]
 fn only_exposed_entries_get_users() {
@@ -33,12 +33,8 @@ fn only_ingress_nginx_has_its_defaults() {
 fn addresses_in_a_build_context_or_in_the_variables_of_a_proxy_are_guesses() {
     let text = "services:\n  web: {build: web}\n  stock: {image: a}\n  apm: {image: b}
   front: {image: nginx, depends_on: [web, apm], environment: [AGENT_HOST=apm]}";
-    let read = |path: &str| {
-        (path == "shop/web/src/main/resources/application.properties")
-            .then(|| "stock.url=http://stock".into())
-    };
-    let report = import_files(&[File::new("shop/compose.yaml", text)], &Options::default(), &read);
-    let design = report.expect("it can be read").scenario;
+    let settings = ("shop/web/src/main/resources/application.properties", "stock.url=http://stock");
+    let design = with(&[("shop/compose.yaml", text), settings], 1).scenario;
     for edge in ["edge web -> stock", "edge front -> apm"] {
         assert!(
             design.lines().any(|line| line.starts_with(edge) && line.contains("=exists")),
@@ -59,7 +55,6 @@ fn a_sample_of_an_environment_file_does_not_hide_a_tmpfs() {
     let text = "services:\n  db: {image: redis, env_file: db.env, tmpfs: /data}
   web: {image: a, environment: [CELERY_BROKER_URL=redis://db]}
   worker: {image: a, command: celery worker, environment: [CELERY_BROKER_URL=redis://db]}";
-    let read = |path: &str| (path == "db.env.example").then(|| "REDIS_ARGS=--save \"\"".into());
-    let report = import_files(&[File::new("compose.yaml", text)], &Options::default(), &read);
-    assert_phrases(&report.expect("it can be read"), &["storage=memory", "in a tmpfs"]);
+    let report = with(&[("compose.yaml", text), ("db.env.example", "REDIS_ARGS=--save \"\"")], 1);
+    assert_phrases(&report, &["storage=memory", "in a tmpfs"]);
 }

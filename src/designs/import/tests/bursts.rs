@@ -18,8 +18,8 @@ fn sent(call: Call, times: u16) -> Step {
     Step { times, ..Act::Send(call).into() }
 }
 
-/// The design of an entry with these steps, which must meet the guarantees.
-fn checked_design(write_time: &str, steps: fn(Paths) -> Vec<Step>) -> String {
+/// The design of an entry with these steps, which must meet the guarantees, and promise its users this time.
+fn promises(within: &str, write_time: &str, steps: fn(Paths) -> Vec<Step>) -> String {
     let mut graph = Graph::default();
     let [api, orders] = ["api", "orders"].map(|name| add(&mut graph, name, Kind::Service));
     let data = add(&mut graph, "data", Kind::Store);
@@ -48,56 +48,36 @@ fn checked_design(write_time: &str, steps: fn(Paths) -> Vec<Step>) -> String {
 
     let imported = report(graph, &Options::default()).expect("a design");
     assert_eq!(breach(&imported, &[]), None, "{}", imported.scenario);
-    imported.scenario
-}
 
-/// Checks the promise for the entry's users, which a design must not keep by being lax.
-fn assert_promise(design: &str, within: &str) {
-    let mut promises = ["users", "api-users"]
-        .iter()
-        .map(|load| format!("promise {load} answered within {within} for 99%"));
-    assert!(promises.any(|promise| design.contains(&promise)), "{design}");
+    // A design must not keep its promise by being lax.
+    let design = imported.scenario;
+    let promise = |load| format!("promise {load} answered within {within} for 99%");
+    assert!(["users", "api-users"].iter().any(|load| design.contains(&promise(load))), "{design}");
+    design
 }
 
 #[test]
 fn a_service_has_workers_for_a_burst_that_waits_for_a_lock() {
-    let design = checked_design("5ms", |to| vec![sent(to.service, 40), to.relay.into()]);
-    assert_promise(&design, "100ms");
+    promises("100ms", "5ms", |to| vec![sent(to.service, 40), to.relay.into()]);
 }
 
 #[test]
-fn a_write_waits_for_those_that_other_services_sent() {
-    let design = checked_design("8ms", |to| vec![sent(to.relay, 40), to.service.into()]);
-    assert_promise(&design, "500ms");
-}
-
-#[test]
-fn a_write_waits_for_one_that_was_sent_before() {
-    let design = checked_design("900ms", |to| vec![sent(to.direct, 1), to.service.into()]);
-    assert_promise(&design, "2s");
-}
-
-#[test]
-fn a_write_waits_for_those_of_consumers() {
-    let design =
-        checked_design("80ms", |to| vec![Step { times: 3, ..to.event.into() }, to.direct.into()]);
-    assert_promise(&design, "500ms");
+fn a_write_waits_for_those_of_other_services_earlier_steps_and_consumers() {
+    promises("500ms", "8ms", |to| vec![sent(to.relay, 40), to.service.into()]);
+    promises("2s", "900ms", |to| vec![sent(to.direct, 1), to.service.into()]);
+    promises("500ms", "80ms", |to| vec![Step { times: 3, ..to.event.into() }, to.direct.into()]);
 }
 
 #[test]
 fn parallel_writes_take_turns() {
-    let design = checked_design("80ms", |to| vec![Act::Call(vec![to.direct, to.service]).into()]);
-    assert_promise(&design, "200ms");
+    promises("200ms", "80ms", |to| vec![Act::Call(vec![to.direct, to.service]).into()]);
 }
 
 #[test]
 fn alternatives_and_consecutive_writes_do_not_wait() {
-    let either = checked_design("80ms", |to| {
+    promises("100ms", "80ms", |to| {
         vec![Act::Choose(vec![(1, vec![to.direct.into()]), (1, vec![to.service.into()])]).into()]
     });
-    assert_promise(&either, "100ms");
-
-    let both = checked_design("80ms", |to| vec![to.direct.into(), to.service.into()]);
-    assert_promise(&both, "200ms");
+    let both = promises("200ms", "80ms", |to| vec![to.direct.into(), to.service.into()]);
     assert!(!both.contains("workers="), "{both}");
 }

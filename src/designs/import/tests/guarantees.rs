@@ -252,34 +252,19 @@ fn a_store_has_workers_for_writes_that_are_sent_at_once() {
 }
 
 #[test]
-fn a_promise_allows_for_the_replication_of_events() {
-    for (replicas, promise) in [(1, "within 100ms"), (2, "within 200ms")] {
-        let mut graph = writer(Kind::Broker, "0ms", 40, awaited);
+fn promises_and_rates_allow_for_the_replication_of_events_and_for_long_runs() {
+    for (delay, times, replicas, phrases) in [
+        ("0ms", 40, 1, &["within 100ms"][..]),
+        ("0ms", 40, 2, &["within 200ms"]),
+        ("0ms", 60, 1, &["open 10/s"]),
+        ("0ms", 60, 9, &["open 5/s"]),
+        ("1ms", 40, 9, &["until 20s", "open 10/s"]),
+        ("900ms", 40, 9, &["until 100s", "open 5/s"]),
+    ] {
+        let mut graph = writer(Kind::Broker, delay, times, awaited);
         graph.components[1].replicas = Some(replicas);
         let design = checked_design(graph);
-        assert!(design.contains(promise), "{design}");
-    }
-}
-
-#[test]
-fn the_replication_of_events_counts_against_the_rate_of_a_load() {
-    for (replicas, rate) in [(1, "open 10/s"), (9, "open 5/s")] {
-        let mut graph = writer(Kind::Broker, "0ms", 60, awaited);
-        graph.components[1].replicas = Some(replicas);
-        let design = checked_design(graph);
-        assert!(design.contains(rate), "{design}");
-    }
-}
-
-#[test]
-fn a_long_run_has_a_lower_rate() {
-    for (delay, until, rate) in
-        [("1ms", "until 20s", "open 10/s"), ("900ms", "until 100s", "open 5/s")]
-    {
-        let mut graph = writer(Kind::Broker, delay, 40, awaited);
-        graph.components[1].replicas = Some(9);
-        let design = checked_design(graph);
-        assert!(design.contains(until) && design.contains(rate), "{design}");
+        assert!(phrases.iter().all(|phrase| design.contains(phrase)), "{phrases:?}\n{design}");
     }
 }
 

@@ -8,8 +8,9 @@ mod protocol;
 mod testimony;
 mod view;
 
-pub use protocol::{Contents, Disk, Kind, Message, Node, State, Timer};
+pub use protocol::{Contents, Disk, Kind, Message, Node, Timer};
 
+use crate::shared::gossip::State;
 use pattern::prelude::*;
 use properties::Audit;
 

@@ -9,8 +9,9 @@ mod testimony;
 mod view;
 
 pub use properties::Audit;
-pub use protocol::{Change, Disk, Kind, Message, Node, State, Timer};
+pub use protocol::{Change, Disk, Kind, Message, Node, Timer};
 
+use crate::shared::gossip::State;
 use pattern::prelude::*;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Eventual>;

@@ -18,7 +18,7 @@
 //! `doc.md` says where this differs from its sources.
 
 use super::{Context, Input, Metric};
-use crate::shared::gossip::{self, Operation, OperationId, Operations};
+use crate::shared::gossip::{self, Operation, OperationId, Operations, State};
 use crate::shared::lag;
 use crate::shared::versions::VersionVector;
 use common::unhashed::Unhashed;
@@ -56,19 +56,6 @@ timers! {
         Workload = "next write";
         /// The replica's write with this number is due to be sent to the others.
         Publish(u32) = "publish", ring;
-    }
-}
-
-states! {
-    /// What a replica knows of the others.
-    pub enum State {
-        /// The others have all its changes.
-        Shared: Good at (25, 50);
-        /// Some of the others may be missing one of its changes.
-        Ahead: Trying at (75, 50);
-    }
-    moves {
-        Shared -> Ahead: "change"; Ahead -> Shared: "all have it";
     }
 }
 
@@ -198,9 +185,8 @@ impl Node {
     /// Updates the state and the metrics. The protocol does not depend on them.
     fn report(&mut self, cx: &mut Context) {
         let Context { disk, cx, .. } = cx;
-        let is_ahead = self.others.is_ahead(disk.operations.vector().get(cx.me()), cx);
-        self.state = if is_ahead { State::Ahead } else { State::Shared };
-        cx.measure(Metric::Ahead, is_ahead.into());
+        self.state = self.others.state(disk.operations.vector().get(cx.me()), cx);
+        cx.measure(Metric::Ahead, (self.state == State::Ahead).into());
         lag::report_applied(cx, disk.operations.vector());
     }
 }

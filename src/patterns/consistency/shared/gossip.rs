@@ -7,6 +7,7 @@
 use super::versions::VersionVector;
 use kernel::ids::NodeId;
 use kernel::vec_map::VecMap;
+use pattern::macros::states;
 use pattern::view::collect;
 use pattern::{Cx, Pattern};
 
@@ -18,6 +19,19 @@ pub fn partner<P: Pattern>(round: &mut u16, cx: &Cx<P>) -> Option<NodeId> {
     // `round` is the partner's distance from this node. It cycles from 1 to `count - 1`, and so skips this node.
     *round = *round % (count - 1).max(1) + 1;
     nodes().nth(((cx.index() + *round) % count).into()).filter(|partner| *partner != cx.me())
+}
+
+states! {
+    /// What a replica knows of the others.
+    pub enum State {
+        /// The others have all its changes.
+        Shared: Good at (25, 50);
+        /// Some of the others may be missing one of its changes.
+        Ahead: Trying at (75, 50);
+    }
+    moves {
+        Shared -> Ahead: "change"; Ahead -> Shared: "all have it";
+    }
 }
 
 /// How many changes of a replica each of the others has, as far as it has heard.
@@ -32,8 +46,9 @@ impl Shared {
     }
 
     /// Whether some of the others may lack one of the `own` changes of this replica.
-    pub fn is_ahead<P: Pattern>(&self, own: u32, cx: &Cx<P>) -> bool {
-        cx.peers().any(|peer| self.0.get(&peer).copied().unwrap_or_default() < own)
+    pub fn state<P: Pattern>(&self, own: u32, cx: &Cx<P>) -> State {
+        let is_ahead = cx.peers().any(|peer| self.0.get(&peer).copied().unwrap_or_default() < own);
+        if is_ahead { State::Ahead } else { State::Shared }
     }
 }
 

@@ -25,7 +25,7 @@ mod text;
 use std::sync::Arc;
 
 use super::{Context, Crdt, Input, Metric, Type, testimony};
-use crate::shared::gossip::{self, OperationId};
+use crate::shared::gossip::{self, OperationId, State};
 use crate::shared::lag;
 use crate::shared::versions::VersionVector;
 use kernel::vec_map::VecMap;
@@ -49,19 +49,6 @@ timers! {
         Gossip = "next gossip";
         /// A user changes something.
         Workload = "next change";
-    }
-}
-
-states! {
-    /// What a replica knows of the others.
-    pub enum State {
-        /// The others have all its changes.
-        Shared: Good at (25, 50);
-        /// Some of the others may be missing one of its changes.
-        Ahead: Trying at (75, 50);
-    }
-    moves {
-        Shared -> Ahead: "change"; Ahead -> Shared: "all have it";
     }
 }
 
@@ -179,9 +166,8 @@ impl Node {
     /// Updates the state and the metrics. The protocol does not depend on them.
     fn report(&mut self, cx: &mut Context) {
         let Context { disk, cx, .. } = cx;
-        let is_ahead = self.others.is_ahead(disk.done.len() as u32, cx);
-        self.state = if is_ahead { State::Ahead } else { State::Shared };
-        cx.measure(Metric::Ahead, is_ahead.into());
+        self.state = self.others.state(disk.done.len() as u32, cx);
+        cx.measure(Metric::Ahead, (self.state == State::Ahead).into());
         lag::report_applied(cx, &disk.contents.known);
     }
 }

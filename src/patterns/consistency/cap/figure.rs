@@ -115,7 +115,7 @@ impl Sides {
         };
         let id = (client, serial);
         let began = cluster.now;
-        self.accesses.begin(id, cluster.name(client), REGISTER, call.clone());
+        self.accesses.begin(id, cluster.name(client), &call, call.to_string());
         self.open.insert(client, Request { id, call: call.clone(), began });
 
         let (Call::Write(_, value) | Call::CompareAndSet(_, _, value)) = call else { return };

@@ -40,24 +40,13 @@ fn row((client, serial): RequestId) -> u64 {
 }
 
 impl Accesses {
-    /// A client with this name begins a request.
-    pub(crate) fn begin(&mut self, id: RequestId, name: &str, key: Key, call: Call) {
-        self.begin_as(id, name, key, (matches!(call, Call::Read(_)), call.to_string()));
-    }
-
-    /// The same for a read or a write that is described in other words.
-    pub(crate) fn begin_as(
-        &mut self,
-        id: RequestId,
-        name: &str,
-        key: Key,
-        (is_read, call): (bool, String),
-    ) {
-        let cells = vec![plain(&call), Chip::new("waiting", Hue::Trying, Fill::Dashed)];
+    /// A client with this name begins a request, which is shown in these words.
+    pub(crate) fn begin(&mut self, id: RequestId, name: &str, call: &Call, words: String) {
+        let cells = vec![plain(&words), Chip::new("waiting", Hue::Trying, Fill::Dashed)];
         self.log.add(Row::new(row(id), Some(id.0), name, cells));
-        let access = Some(Access { id, nodes: NodeSet::default(), result: None, call });
-        let [write, read] = self.latest.get_or_insert_with(key, Default::default);
-        if is_read {
+        let access = Some(Access { id, nodes: NodeSet::default(), result: None, call: words });
+        let [write, read] = self.latest.get_or_insert_with(call.key(), Default::default);
+        if let Call::Read(_) = call {
             *read = access;
         } else {
             *write = access;

@@ -193,8 +193,7 @@ impl Overlap {
 
     fn begin(&mut self, params: &Quorum, cluster: &Cluster, id @ (client, _): RequestId, op: &Op) {
         let key = op.key();
-        let is_read = matches!(op, Op::Get(_));
-        self.accesses.begin_as(id, cluster.name(client), key, (is_read, op.in_words()));
+        self.accesses.begin(id, cluster.name(client), &op.call(), op.in_words());
         self.has_deleted |= matches!(op, Op::Put(_, version) if version.is_tombstone);
         let before = self.seen.get(&key).cloned().unwrap_or_default();
         self.open.insert(client, OpenRequest { id, op: op.clone(), before, began: cluster.now });

@@ -196,6 +196,10 @@ pub type MessageOf<S> = Message<<S as Store>::Change, <S as Store>::Question, <S
 /// The log of a server with this store.
 pub type DiskOf<S> = replicated::Disk<(Session, Command<<S as Store>::Change>)>;
 
+/// A pattern that runs a service with this store.
+pub trait Host<S: Store>: Pattern<Msg = MessageOf<S>, Timer = Timer> {}
+impl<S: Store, P: Pattern<Msg = MessageOf<S>, Timer = Timer>> Host<S> for P {}
+
 /// The round of a question that needs no more confirmation. Real rounds count from 1.
 const CONFIRMED: u32 = 0;
 
@@ -220,11 +224,7 @@ pub struct Server<S: Store> {
 
 impl<S: Store> Server<S> {
     /// A server boots.
-    pub fn boot<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
-        terms: SessionConfig,
-        disk: &mut DiskOf<S>,
-        cx: &mut Cx<P>,
-    ) -> Server<S> {
+    pub fn boot(terms: SessionConfig, disk: &mut DiskOf<S>, cx: &mut Cx<impl Host<S>>) -> Self {
         let replica = Replica::boot(cx.me(), terms.servers, terms.heartbeat, disk, cx);
         let (store, sessions, waiting) = (S::default(), Vec::new(), Vec::new());
         let routes = VecMap::default();
@@ -234,12 +234,12 @@ impl<S: Store> Server<S> {
     }
 
     /// A message arrives.
-    pub fn on_message<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
+    pub fn on_message(
         &mut self,
         disk: &mut DiskOf<S>,
         from: NodeId,
         message: MessageOf<S>,
-        cx: &mut Cx<P>,
+        cx: &mut Cx<impl Host<S>>,
     ) {
         match message {
             Message::Server(message) => self.replica.on_message(disk, from, message, cx),
@@ -270,11 +270,7 @@ impl<S: Store> Server<S> {
     }
 
     /// A heartbeat is due, or an election. The leader ends the sessions that have expired.
-    pub fn on_timer<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
-        &mut self,
-        disk: &mut DiskOf<S>,
-        cx: &mut Cx<P>,
-    ) {
+    pub fn on_timer(&mut self, disk: &mut DiskOf<S>, cx: &mut Cx<impl Host<S>>) {
         let now = cx.monotonic();
         for lease in self.sessions.iter_mut().filter(|lease| lease.is_over(now)) {
             // It ends once, and cannot be renewed any more.
@@ -286,11 +282,7 @@ impl<S: Store> Server<S> {
     }
 
     /// Executes what is committed, and answers what can be answered.
-    fn apply<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
-        &mut self,
-        disk: &DiskOf<S>,
-        cx: &mut Cx<P>,
-    ) {
+    fn apply(&mut self, disk: &DiskOf<S>, cx: &mut Cx<impl Host<S>>) {
         if !self.replica.leads() {
             self.waiting.clear();
             self.routes = VecMap::default();
@@ -334,11 +326,7 @@ impl<S: Store> Server<S> {
     }
 
     /// Leader: answers the requests whose round is at most `confirmed`. Returns how many answers it has sent.
-    fn answer_waiting<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
-        &mut self,
-        confirmed: u32,
-        cx: &mut Cx<P>,
-    ) -> u16 {
+    fn answer_waiting(&mut self, confirmed: u32, cx: &mut Cx<impl Host<S>>) -> u16 {
         let now = cx.monotonic();
         let mut answers = 0;
         for (round, session, request) in take(&mut self.waiting) {

@@ -250,7 +250,7 @@ impl Candidate {
     fn on_answer(&mut self, from: NodeId, lease: Session, answer: Answer<Reply>, cx: &mut Context) {
         self.check_lease(cx);
         let interval = cx.params().renewal_interval();
-        match self.connection.on_answer_renewing(interval, from, lease, answer, cx) {
+        match self.connection.on_answer(interval, from, lease, answer, cx) {
             Some(SessionEvent::Opened) => self.campaign(cx),
             // A reply says nothing about the present once the lease may have expired.
             Some(SessionEvent::Reply(reply)) if !self.connection.is_over(cx) => {

@@ -2,7 +2,7 @@
 //! long. A paused client can still believe it holds a lease that has ended.
 
 use super::{Client, Cluster, Holding, Lease, Node, THE_SERVER};
-use crate::shared::lock::{Holders, serves_all_it_hears};
+use crate::shared::lock::{Holders, serves_those_it_hears};
 use common::truetime::Interval;
 use pattern::prelude::*;
 
@@ -29,7 +29,7 @@ properties! {
         )
         .exercised_when(is_held).until_then("no client has held the lease")
         .assumes(outlasts_its_grant)
-        .also_under_faults_if(|_, _, cluster| serves_all_it_hears(cluster, THE_SERVER));
+        .also_under_faults_if(|params, _, cluster| serves_those_it_hears(cluster, THE_SERVER, 1 + params.clients));
 
     /// At most one client believes it holds the lease
     "one-holder" from "Gray and Cheriton 1989, on fault tolerance": always(one_holder)

@@ -102,18 +102,8 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
     }
 
     /// A response arrives. The client stays with the server that has delivered it.
+    /// If the session is open or renewed, the next keep-alive is sent `after` this time.
     pub fn on_answer<R, P: Pattern<Msg = Message<C, Q, R>, Timer = Timer>>(
-        &mut self,
-        from: NodeId,
-        session: Session,
-        answer: Answer<R>,
-        cx: &mut Cx<P>,
-    ) -> Option<SessionEvent<R>> {
-        self.on_answer_renewing(Duration(self.terms.length.0 / 3), from, session, answer, cx)
-    }
-
-    /// Like [`Self::on_answer`], but the next keep-alive is sent `after` this time instead of a third of the session.
-    pub(crate) fn on_answer_renewing<R, P: Pattern<Msg = Message<C, Q, R>, Timer = Timer>>(
         &mut self,
         after: Duration,
         from: NodeId,

@@ -158,13 +158,8 @@ pub(crate) fn is_silent<P: Pattern>(cluster: &Cluster<P>, from: NodeId, to: Node
     is_stopped(cluster, from) || cluster.is_cut(from, to)
 }
 
-/// Whether a lock server is connected with some of the other nodes, and hears nothing from the rest. A client
-/// that is heard but hears no response can keep a lock that it does not use.
-pub(crate) fn serves_all_it_hears<P: Pattern>(cluster: &Cluster<P>, server: NodeId) -> bool {
-    serves_those_it_hears(cluster, server, cluster.ids().count() as u16)
-}
-
-/// Like [`serves_all_it_hears`], if only the first `nodes` nodes use the server.
+/// Whether a lock server is connected with some others of the first `nodes` nodes, and hears nothing from the rest. A
+/// client that is heard but hears no response can keep a lock that it does not use.
 pub(crate) fn serves_those_it_hears<P: Pattern>(
     cluster: &Cluster<P>,
     server: NodeId,

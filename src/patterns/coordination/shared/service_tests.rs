@@ -127,7 +127,8 @@ impl Node {
         match (self, message) {
             (Node::Server(server), message) => server.on_message(disk, from, message, cx),
             (Node::Client(connection, told), Message::Answer(session, answer)) => {
-                match connection.on_answer(from, session, answer, cx) {
+                let interval = Duration(TERMS.length.0 / 3);
+                match connection.on_answer(interval, from, session, answer, cx) {
                     Some(SessionEvent::Opened) => {
                         connection.request(Request::Command(Command::Change(())), cx)
                     }

@@ -136,13 +136,10 @@ pub struct Member {
 }
 
 impl Member {
-    pub(super) fn boot(cx: &mut Context) -> Member {
-        cx.set_staggered(Timer::Period, cx.params().period);
-        Member::new(cx.params(), cx)
-    }
-
     /// A member starts with the whole group in its list, and considers everyone alive.
-    pub fn new(params: &Swim, cx: &mut Cx<Swim>) -> Member {
+    pub(super) fn boot(cx: &mut Context) -> Member {
+        let params = cx.params();
+        cx.set_staggered(Timer::Period, params.period);
         Member {
             state: MemberState::AllAlive,
             incarnation: 0,

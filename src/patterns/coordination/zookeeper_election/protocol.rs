@@ -255,7 +255,8 @@ impl Candidate {
         if self.connection.is_over(cx) {
             self.rejoin(Duration::ZERO, cx);
         }
-        match self.connection.on_answer(from, to, answer, cx) {
+        let interval = Duration(cx.params().session_timeout.0 / 3);
+        match self.connection.on_answer(interval, from, to, answer, cx) {
             Some(SessionEvent::Opened) => {
                 self.connection.request(Request::Command(Command::Change(Create)), cx);
             }

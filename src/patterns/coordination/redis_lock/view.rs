@@ -10,16 +10,35 @@ pub(super) fn state(node: &Node) -> u8 {
     match node {
         Node::Server(server) => server.state as u8,
         Node::Storage(_) => storage::State::Up as u8,
-        Node::Worker(worker) => worker.stage.state() as u8,
+        Node::Worker(worker) => match worker.stage {
+            Stage::Resting => State::Resting as u8,
+            Stage::Acquiring => State::Acquiring as u8,
+            Stage::Reading(_) => State::Reading as u8,
+            Stage::Working(..) => State::Working as u8,
+            Stage::Writing(..) => State::Writing as u8,
+            Stage::Releasing => State::Releasing as u8,
+        },
     }
 }
 
 pub(super) fn node(params: &RedisLock, node: &Node, disk: &Disk) -> NodeView {
     let mut view = NodeView::default();
     match node {
-        Node::Server(server) => server.show(params, &mut view),
-        Node::Storage(storage) => storage.show(params, &disk.storage, &mut view),
-        Node::Worker(worker) => worker.show(params, &disk.worker, &mut view),
+        Node::Server(server) => {
+            show_lock(params, &server.data, &mut view);
+            if let Some((held, by)) = server.deleted {
+                let words = format_args!("that of {} by {}", held.text(params), by.text(params));
+                view.field("lock deleted last", words);
+            }
+        }
+        Node::Storage(storage) => {
+            show_counter(params, &disk.storage, &mut view);
+            view.field("requests rejected", storage.rejected);
+        }
+        Node::Worker(worker) => {
+            show_work_done(&disk.worker, &mut view);
+            show_stage(params, worker, &mut view);
+        }
     }
     common::facts::or(view, "no lock")
 }
@@ -28,11 +47,11 @@ pub(super) fn node(params: &RedisLock, node: &Node, disk: &Disk) -> NodeView {
 pub(super) fn disk(params: &RedisLock, disk: &Disk) -> NodeView {
     let mut view = NodeView::default();
     if disk.worker.attempts > 0 {
-        disk.worker.show(&mut view);
+        show_work_done(&disk.worker, &mut view);
     } else if disk.server.started {
-        disk.server.data.show(params, &mut view);
+        show_lock(params, &disk.server.data, &mut view);
     } else {
-        disk.storage.show(params, &mut view);
+        show_counter(params, &disk.storage, &mut view);
     }
     view
 }
@@ -62,93 +81,48 @@ pub(super) fn message(params: &RedisLock, message: &Message) -> MessageView {
     MessageView::new(label, &[("token", &token.text(params))])
 }
 
-impl server::Server {
-    /// Shows the holder of the lock, and whose lock was deleted.
-    pub fn show(&self, params: &RedisLock, view: &mut NodeView) {
-        self.data.show(params, view);
-        if let Some((held, by)) = self.deleted {
-            let words = format_args!("that of {} by {}", held.text(params), by.text(params));
-            view.field("lock deleted last", words);
-        }
+fn show_lock(params: &RedisLock, data: &server::Data, view: &mut NodeView) {
+    view.field("holder", holder_text(params, data.lock.map(|lock| lock.holder)));
+    view.field("fencing token given last", data.fence);
+    let Some(lock) = data.lock else { return };
+    fact!(view, "held by {}", params.name(lock.holder.client));
+    if lock.expires() {
+        view.field("expires", lock.until);
+    } else {
+        fact!(view, "no TTL");
     }
 }
 
-impl server::Data {
-    /// Shows the holder of the lock.
-    pub fn show(&self, params: &RedisLock, view: &mut NodeView) {
-        view.field("holder", holder_text(params, self.lock.map(|lock| lock.holder)));
-        view.field("fencing token given last", self.fence);
-        let Some(lock) = self.lock else { return };
-        fact!(view, "held by {}", params.name(lock.holder.client));
-        if lock.expires() {
-            view.field("expires", lock.until);
-        } else {
-            fact!(view, "no TTL");
-        }
-    }
+fn show_counter(params: &RedisLock, disk: &storage::Disk, view: &mut NodeView) {
+    view.field("counter", disk.counter);
+    view.field("increments accepted", disk.writes.count);
+    view.field("highest fencing token seen", disk.writes.newest);
+    fact!(view, "counter {}", disk.counter);
+    fact!(view, if disk.writes.count != disk.counter, disk.writes.count => "write");
+    let writes = disk.writes.latest.iter().map(|(fence, write)| {
+        format!("{} by {} with token {fence}", write.value, params.name(write.token.client))
+    });
+    view.list("latest writes", writes);
 }
 
-impl storage::Storage {
-    /// Shows the counter, the writes and the rejected requests.
-    pub fn show(&self, params: &RedisLock, disk: &storage::Disk, view: &mut NodeView) {
-        disk.show(params, view);
-        view.field("requests rejected", self.rejected);
-    }
+fn show_work_done(disk: &worker::Disk, view: &mut NodeView) {
+    view.field("increments done", disk.done);
+    view.field("attempts", disk.attempts);
 }
 
-impl storage::Disk {
-    /// Shows the counter and the writes.
-    pub fn show(&self, params: &RedisLock, view: &mut NodeView) {
-        view.field("counter", self.counter);
-        view.field("increments accepted", self.writes.count);
-        view.field("highest fencing token seen", self.writes.newest);
-        fact!(view, "counter {}", self.counter);
-        fact!(view, if self.writes.count != self.counter, self.writes.count => "write");
-        let writes = self.writes.latest.iter().map(|(fence, write)| {
-            format!("{} by {} with token {fence}", write.value, params.name(write.token.client))
-        });
-        view.list("latest writes", writes);
+/// Shows whether a worker believes it holds the lock, and what it does with it.
+fn show_stage(params: &RedisLock, worker: &Worker, view: &mut NodeView) {
+    if let Some(fence) = worker.stage.fence() {
+        let meaning = format_args!("believes it holds the lock, with fencing token {fence}");
+        view.badge(format_args!("token {}", short(fence)), meaning);
+        view.field("fencing token", fence);
     }
-}
-
-impl Worker {
-    /// Shows whether it believes it holds the lock, and what it has done.
-    pub fn show(&self, params: &RedisLock, disk: &worker::Disk, view: &mut NodeView) {
-        disk.show(view);
-        if let Some(fence) = self.stage.fence() {
-            let meaning = format_args!("believes it holds the lock, with fencing token {fence}");
-            view.badge(format_args!("token {}", short(fence)), meaning);
-            view.field("fencing token", fence);
-        }
-        fact!(view, if self.stage == Stage::Releasing, "unlocks");
-        if let Stage::Working(_, value) = self.stage {
-            fact!(view, "read {value}");
-            view.field("value read", value);
-        }
-        view.field("token", self.token.text(params));
+    fact!(view, if worker.stage == Stage::Releasing, "unlocks");
+    if let Stage::Working(_, value) = worker.stage {
+        fact!(view, "read {value}");
+        view.field("value read", value);
     }
-}
-
-impl worker::Disk {
-    /// Shows what it has done.
-    pub fn show(&self, view: &mut NodeView) {
-        view.field("increments done", self.done);
-        view.field("attempts", self.attempts);
-    }
-}
-
-impl Stage {
-    /// The state in the state diagram.
-    pub fn state(self) -> State {
-        match self {
-            Stage::Resting => State::Resting,
-            Stage::Acquiring => State::Acquiring,
-            Stage::Reading(_) => State::Reading,
-            Stage::Working(..) => State::Working,
-            Stage::Writing(..) => State::Writing,
-            Stage::Releasing => State::Releasing,
-        }
-    }
+    view.field("token", worker.token.text(params));
 }
 
 /// A fencing token for small places, in thousands if it is long.

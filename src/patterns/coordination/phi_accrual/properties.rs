@@ -106,16 +106,18 @@ properties! {
         .also_under_faults_if(|_, _, cluster| cluster.has_only_crashes() && cluster.node(THE_MONITOR).is_some());
 
     /// Strong accuracy: the fixed timeout suspects no running node
-    "right-timeout" from "Chandra and Toueg 1996, 2.2: strong accuracy": always(timeout_is_accurate)
+    "right-timeout" from "Chandra and Toueg 1996, 2.2: strong accuracy":
+        always(|_, audit, cluster, _| suspects_rightly(audit, cluster, TIMEOUT, "the fixed timeout"))
         .exercised_when(has_heard).until_then("no heartbeat has arrived"),
         limitation "a fixed timeout cannot tell a heartbeat that does not arrive in time from a crash",
-        until timeout_suspect_is_down;
+        until |_, _, cluster, id| down_if_suspected(cluster, id, TIMEOUT);
 
     /// Strong accuracy: φ suspects no running node
-    "right-phi" from "Chandra and Toueg 1996, 2.2: strong accuracy": always(phi_is_accurate)
+    "right-phi" from "Chandra and Toueg 1996, 2.2: strong accuracy":
+        always(|_, audit, cluster, _| suspects_rightly(audit, cluster, PHI, "φ"))
         .exercised_when(has_heard).until_then("no heartbeat has arrived"),
         limitation "no detector can tell an unlikely silence from a crash",
-        until phi_suspect_is_down;
+        until |_, _, cluster, id| down_if_suspected(cluster, id, PHI);
 }
 
 fn suspects_only_late(
@@ -153,33 +155,12 @@ fn forgets_outage(params: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: 
     cluster.violation_since(reason, Some(before.record))
 }
 
-fn timeout_is_accurate(_: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
-    suspects_rightly(audit, cluster, TIMEOUT, "the fixed timeout")
-}
-
-fn phi_is_accurate(_: &PhiAccrual, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
-    suspects_rightly(audit, cluster, PHI, "φ")
-}
-
 /// Checks that the nodes that a detector has begun to suspect are down.
 fn suspects_rightly(audit: &Audit, cluster: &Cluster, by: Detector, label: &str) -> Verdict {
     let running = audit.newly_suspected(by).find(|seen| cluster.node(seen.node).is_some());
     let Some(seen) = running else { return Ok(()) };
     let reason = format!("{} is running, but is suspected by {label}", cluster.name(seen.node));
     cluster.violation_since(reason, Some(seen.record))
-}
-
-fn timeout_suspect_is_down(
-    _: &PhiAccrual,
-    _: &mut Audit,
-    cluster: &Cluster,
-    id: NodeId,
-) -> Verdict {
-    down_if_suspected(cluster, id, TIMEOUT)
-}
-
-fn phi_suspect_is_down(_: &PhiAccrual, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    down_if_suspected(cluster, id, PHI)
 }
 
 /// The limitation is over for a running node when the detector trusts it again.

@@ -304,20 +304,6 @@ impl Config {
     }
 }
 
-impl Op {
-    /// The operation in at most three characters, for a cell of the log: `x1`, `?x`.
-    pub fn short(self) -> String {
-        match self {
-            Op::Put(key, value) if value < 100 => format!("{key}{value}"),
-            Op::Put(key, _) => format!("{key}"),
-            Op::Get(key) => format!("?{key}"),
-            Op::Blank => "·".into(),
-            Op::Reconfigure(config) if config.is_joint() => "C→".into(),
-            Op::Reconfigure(_) => "C".into(),
-        }
-    }
-}
-
 impl Display for Op {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
@@ -340,12 +326,6 @@ impl Display for Config {
 impl Display for Position {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "{}@{}", self.index, self.term)
-    }
-}
-
-impl Display for Entry {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "{} of term {}", self.command.op, self.term)
     }
 }
 

@@ -275,7 +275,8 @@ impl Replicated for Raft {
 
     fn text(&self, entry: &Entry) -> String {
         match entry.command.op {
-            op @ Op::Put(key, value) => format!("{op}|{key}{value}|{}", op.short()),
+            op @ Op::Put(key, value @ ..100) => format!("{op}|{key}{value}|{key}{value}"),
+            op @ Op::Put(key, value) => format!("{op}|{key}{value}|{key}"),
             Op::Get(key) => format!("get {key}|{key}?"),
             Op::Blank => "no-op|nop".into(),
             Op::Reconfigure(config) if config.is_joint() => "joint|C→".into(),

@@ -5,7 +5,7 @@
 use super::consumer::Reading;
 use super::metadata::{Entry, Metadata, Record};
 use super::properties::{consumer, leads_partition};
-use super::{Disk, Epoch, Kraft, Message, Node, broker, controller, replica};
+use super::{Cluster, Disk, Epoch, Kraft, Message, Node, broker, controller, replica};
 use crate::leaderships::Leaderships;
 use common::logs::{Logs, Part, Replica, Replicated, Words, leadership, talk};
 use common::pool_figure::{axis, solid};
@@ -64,7 +64,7 @@ impl Replicated for Kraft {
         self.controllers + self.brokers
     }
 
-    fn replica(&self, cluster: &Cluster<Kraft>, id: NodeId) -> Replica {
+    fn replica(&self, cluster: &Cluster, id: NodeId) -> Replica {
         let Disk { epoch, vote, log, .. } = cluster.disk(id);
         let (part, commit) = match cluster.node(id) {
             Some(Node::Controller(controller)) => {
@@ -104,7 +104,7 @@ impl Replicated for Kraft {
 }
 
 impl Illustrator<Kraft> for MetadataLogs {
-    fn observe(&mut self, params: &Kraft, cluster: &Cluster<Kraft>, step: &Step<Kraft>) {
+    fn observe(&mut self, params: &Kraft, cluster: &Cluster, step: &Step<Kraft>) {
         let old_commit = self.logs.commit();
         self.logs.observe(params, cluster, step.node);
         self.leaders.observe(params, cluster, step.node);
@@ -130,7 +130,7 @@ impl Illustrator<Kraft> for MetadataLogs {
         self.observe_read(step, cluster.now);
     }
 
-    fn figure(&self, params: &Kraft, cluster: &Cluster<Kraft>) -> Figure {
+    fn figure(&self, params: &Kraft, cluster: &Cluster) -> Figure {
         let mut grid = self.leaders.recolour(self.logs.grid(params, cluster));
         for (id, row) in cluster.ids().zip(&mut grid.rows) {
             annotate(row, cluster, id, &grid.columns);
@@ -181,7 +181,7 @@ impl MetadataLogs {
     }
 
     /// The broker of the last read, if it still believes it leads although a committed record has fenced it.
-    fn zombie(&self, params: &Kraft, cluster: &Cluster<Kraft>) -> Option<Zombie> {
+    fn zombie(&self, params: &Kraft, cluster: &Cluster) -> Option<Zombie> {
         let read = self.last_read.filter(|read| leads_partition(cluster, read.broker))?;
         let logs = first(params.controllers).iter().map(|id| &cluster.disk(id).log);
         let newest_log = logs.max_by_key(|log| replica::end(log))?;
@@ -215,7 +215,7 @@ impl Zombie {
         grid.outline(self.column, vec![broker.index()], text, hue);
     }
 
-    fn caption(&self, params: &Kraft, cluster: &Cluster<Kraft>) -> String {
+    fn caption(&self, params: &Kraft, cluster: &Cluster) -> String {
         let Read { broker, broker_epoch: own, consumer_epoch: known, is_served } = self.read;
         let (name, consumer) = (cluster.name(broker), cluster.name(params.consumer_id()));
         let is_stale = own < known;
@@ -240,7 +240,7 @@ impl Zombie {
 }
 
 /// The consumer has no log, only a broker that it reads from.
-fn consumer_row(params: &Kraft, cluster: &Cluster<Kraft>) -> Row {
+fn consumer_row(params: &Kraft, cluster: &Cluster) -> Row {
     let note = consumer(params, cluster).map(|consumer| match consumer.state {
         Reading::Served => {
             let (name, epoch) = (cluster.name(consumer.broker), consumer.epoch);
@@ -253,7 +253,7 @@ fn consumer_row(params: &Kraft, cluster: &Cluster<Kraft>) -> Row {
 }
 
 /// Gives a broker its status, and writes each record's kind below the broker's name in its cell.
-fn annotate(row: &mut Row, cluster: &Cluster<Kraft>, id: NodeId, columns: &[Column]) {
+fn annotate(row: &mut Row, cluster: &Cluster, id: NodeId, columns: &[Column]) {
     if let Some(Node::Broker(broker)) = cluster.node(id) {
         let (text, hue) = match broker.state {
             broker::State::Fenced => ("fenced", Hue::Bad),

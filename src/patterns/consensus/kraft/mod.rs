@@ -14,6 +14,7 @@ pub use protocol::{broker, consumer, controller, metadata, replica};
 use pattern::prelude::*;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Kraft>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Kraft>;
 
 params! {
     /// The parameters.

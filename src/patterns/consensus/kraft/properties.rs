@@ -6,13 +6,11 @@
 
 use super::consumer::{Consumer, Reading};
 use super::metadata::{Entry, Metadata, Record};
-use super::{Epoch, Kraft, Node, broker, controller};
+use super::{Cluster, Epoch, Kraft, Node, broker, controller};
 use common::checked::{Agreed, Difference};
 use common::quorum::{NodeSet, first, hubs, majority};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, Kraft>;
 
 /// What the checks remember of the run. Handlers never see it.
 #[derive(Clone, Debug, Default, Hash)]

@@ -1,7 +1,7 @@
 //! The figure of Multi-Paxos: what each server has accepted for each slot, and the gaps that block execution.
 
 use super::server::State;
-use super::{Command, Disk, MultiPaxos, Node};
+use super::{Cluster, Command, Disk, MultiPaxos, Node};
 use crate::leaderships::Leaderships;
 use common::logs::{Logs, Part, Replica, Replicated, Words, leadership};
 use common::quorum::{NodeSet, first, majority};
@@ -34,7 +34,7 @@ impl Replicated for MultiPaxos {
         self.servers
     }
 
-    fn replica(&self, cluster: &Cluster<MultiPaxos>, id: NodeId) -> Replica {
+    fn replica(&self, cluster: &Cluster, id: NodeId) -> Replica {
         let Disk { promised, log, decided, .. } = cluster.disk(id);
         let part = match cluster.node(id) {
             Some(Node::Server(server)) => match server.state {
@@ -69,7 +69,7 @@ impl Replicated for MultiPaxos {
         }
     }
 
-    fn commits(&self, _: &Cluster<MultiPaxos>, leader: &Replica, voters: NodeSet) -> bool {
+    fn commits(&self, _: &Cluster, leader: &Replica, voters: NodeSet) -> bool {
         // Without the safeguard `majorities`, a leader needs no other server.
         let decides_alone = !self.majorities && leader.part == Part::Leader;
         voters.len() >= if decides_alone { 1 } else { leader.needed }
@@ -77,17 +77,12 @@ impl Replicated for MultiPaxos {
 }
 
 impl Illustrator<MultiPaxos> for Slots {
-    fn observe(
-        &mut self,
-        params: &MultiPaxos,
-        cluster: &Cluster<MultiPaxos>,
-        step: &Step<MultiPaxos>,
-    ) {
+    fn observe(&mut self, params: &MultiPaxos, cluster: &Cluster, step: &Step<MultiPaxos>) {
         self.logs.observe(params, cluster, step.node);
         self.leaders.observe(params, cluster, step.node);
     }
 
-    fn figure(&self, params: &MultiPaxos, cluster: &Cluster<MultiPaxos>) -> Figure {
+    fn figure(&self, params: &MultiPaxos, cluster: &Cluster) -> Figure {
         let mut grid = self.leaders.recolour(self.logs.grid(params, cluster));
         let mut caption = self.logs.violation(params, cluster);
         for id in first(params.servers).iter() {
@@ -100,7 +95,7 @@ impl Illustrator<MultiPaxos> for Slots {
 }
 
 /// Marks a gap in a server's first undecided slot. Returns a caption if that server leads, since nobody else fills it.
-fn mark_gap(grid: &mut Grid, cluster: &Cluster<MultiPaxos>, id: NodeId) -> Option<String> {
+fn mark_gap(grid: &mut Grid, cluster: &Cluster, id: NodeId) -> Option<String> {
     let Disk { log, decided, .. } = cluster.disk(id);
     if log.get(*decided as usize)?.is_some() {
         return None;

@@ -17,6 +17,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, MultiPaxos>;
+type Cluster<'a> = pattern::declare::Cluster<'a, MultiPaxos>;
 
 params! {
     /// The parameters.

@@ -3,14 +3,12 @@
 //! The declarations come first, then the safety checks, then the parts of the liveness properties. A *hub* is a server
 //! that is connected with a majority, and so could lead.
 
-use super::{Command, Disk, Kind, MultiPaxos, Node, Proposal};
+use super::{Cluster, Command, Disk, Kind, MultiPaxos, Node, Proposal};
 use check::online::registers;
 use common::checked::{Agreed, Difference};
 use common::quorum::{first, hubs};
 use pattern::loss::under_way;
 use pattern::prelude::*;
-
-type Cluster<'a> = pattern::declare::Cluster<'a, MultiPaxos>;
 
 /// What the checks remember: the first command that any server has decided for each slot.
 pub(super) type Audit = Agreed<Option<Command>>;

@@ -5,7 +5,7 @@
 //! form that fits is drawn.
 
 use super::protocol::{Value, own_value};
-use super::{Message, Node, Paxos, Proposal, Proposing};
+use super::{Cluster, Message, Node, Paxos, Proposal, Proposing};
 use common::ballot::Ballot;
 use common::logs::talk;
 use common::quorum::{NodeSet, majority};
@@ -43,7 +43,7 @@ struct Round {
 
 impl Illustrator<Paxos> for Ballots {
     /// The first message that a node has sent shows what it did.
-    fn observe(&mut self, params: &Paxos, _: &Cluster<Paxos>, step: &Step<Paxos>) {
+    fn observe(&mut self, params: &Paxos, _: &Cluster, step: &Step<Paxos>) {
         let Some((_, sent)) = step.sent().next() else { return };
         match *sent {
             Message::Prepare(ballot) => self.start(params, ballot),
@@ -65,7 +65,7 @@ impl Illustrator<Paxos> for Ballots {
         }
     }
 
-    fn figure(&self, params: &Paxos, cluster: &Cluster<Paxos>) -> Figure {
+    fn figure(&self, params: &Paxos, cluster: &Cluster) -> Figure {
         let mut grid = self.grid(params, cluster);
         let violation = self.outline(&mut grid, params, cluster);
         let sentence = violation.unwrap_or_else(|| self.caption(params, cluster));
@@ -99,7 +99,7 @@ impl Ballots {
         collect(self.rounds.iter().filter_map(|(_, round)| round.chosen(params)))
     }
 
-    fn grid(&self, params: &Paxos, cluster: &Cluster<Paxos>) -> Grid {
+    fn grid(&self, params: &Paxos, cluster: &Cluster) -> Grid {
         let last = self.rounds.iter().next_back().map_or(0, |(ballot, _)| *ballot);
         let ballots = self.rounds.iter().map(|(ballot, _)| *ballot);
         let columns = ballots.chain(last + 1..=last + EMPTY_COLUMNS).map(|ballot| {
@@ -141,7 +141,7 @@ impl Ballots {
     }
 
     /// Outlines the majorities, and returns a caption if they show that safety is violated.
-    fn outline(&self, grid: &mut Grid, params: &Paxos, cluster: &Cluster<Paxos>) -> Option<String> {
+    fn outline(&self, grid: &mut Grid, params: &Paxos, cluster: &Cluster) -> Option<String> {
         let chosen = self.chosen(params);
         let second = chosen.iter().find(|value| **value != chosen[0]);
         let mut violation = second.map(|second| {
@@ -182,7 +182,7 @@ impl Ballots {
     }
 
     /// Names a proposer that is cut off, or else the chosen value, or else how far the latest ballot has come.
-    fn caption(&self, params: &Paxos, cluster: &Cluster<Paxos>) -> String {
+    fn caption(&self, params: &Paxos, cluster: &Cluster) -> String {
         let chosen = self.chosen(params).first().copied();
         let quorum = if params.majorities { majority(params.acceptors) } else { 1 };
         for id in params.proposer_ids().filter(|id| !cluster.is_paused(*id)) {
@@ -205,7 +205,7 @@ impl Ballots {
     }
 
     /// The caption while no value is chosen: the state of the latest ballot.
-    fn progress(&self, params: &Paxos, cluster: &Cluster<Paxos>) -> String {
+    fn progress(&self, params: &Paxos, cluster: &Cluster) -> String {
         let total = params.acceptors;
         let needed = majority(total);
         let Some((ballot, round)) = self.rounds.iter().next_back() else {

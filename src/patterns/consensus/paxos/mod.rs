@@ -15,6 +15,7 @@ use pattern::prelude::*;
 use properties::Audit;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, Paxos>;
+type Cluster<'a> = pattern::declare::Cluster<'a, Paxos>;
 
 params! {
     /// The parameters.

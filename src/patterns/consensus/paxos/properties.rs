@@ -4,7 +4,7 @@
 //! so the checks record all acceptances in the `Audit`.
 
 use super::protocol::{Value, own_value};
-use super::{Node, Paxos, Proposal, Proposing};
+use super::{Cluster, Node, Paxos, Proposal, Proposing};
 use common::ballot::Ballot;
 use common::quorum::{NodeSet, majority};
 use kernel::vec_map::VecMap;
@@ -55,7 +55,7 @@ properties! {
 }
 
 /// Records the proposal that the node of the current event has accepted.
-fn observe(params: &Paxos, audit: &mut Audit, cluster: &Cluster<Paxos>, id: NodeId) {
+fn observe(params: &Paxos, audit: &mut Audit, cluster: &Cluster, id: NodeId) {
     let Some(accepted) = cluster.disk(id).accepted else { return };
     let known = if accepted.ballot > audit.highest_ballot {
         None
@@ -89,11 +89,11 @@ fn chosen(params: &Paxos, audit: &Audit) -> impl Iterator<Item = Proposal> {
         .map(|(proposal, _)| *proposal)
 }
 
-fn has_chosen(_: &Paxos, audit: &Audit, _: &Cluster<Paxos>, _: NodeId) -> bool {
+fn has_chosen(_: &Paxos, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
     chosen_values(audit).next().is_some()
 }
 
-fn one_value(params: &Paxos, audit: &mut Audit, cluster: &Cluster<Paxos>, id: NodeId) -> Verdict {
+fn one_value(params: &Paxos, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     observe(params, audit, cluster, id);
     if chosen_values(audit).count() <= 1 {
         return Ok(());
@@ -107,12 +107,7 @@ fn one_value(params: &Paxos, audit: &mut Audit, cluster: &Cluster<Paxos>, id: No
     })
 }
 
-fn learned_is_chosen(
-    params: &Paxos,
-    audit: &mut Audit,
-    cluster: &Cluster<Paxos>,
-    id: NodeId,
-) -> Verdict {
+fn learned_is_chosen(params: &Paxos, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     observe(params, audit, cluster, id);
     let is_chosen = |value| audit.values.get(&value).is_some_and(|status| status.is_chosen);
     cluster.violation_if(learned(cluster, id).filter(|value| !is_chosen(*value)), |value| {
@@ -122,7 +117,7 @@ fn learned_is_chosen(
 
 /// A value can be adopted only after an acceptor has accepted it. So a valid one was first accepted in a ballot of the
 /// proposer that wants it.
-fn validity(params: &Paxos, audit: &mut Audit, cluster: &Cluster<Paxos>, id: NodeId) -> Verdict {
+fn validity(params: &Paxos, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     observe(params, audit, cluster, id);
     if chosen_values(audit).all(|(_, status)| status.is_proposed) {
         return Ok(());
@@ -136,34 +131,34 @@ fn validity(params: &Paxos, audit: &mut Audit, cluster: &Cluster<Paxos>, id: Nod
     })
 }
 
-fn in_words(params: &Paxos, cluster: &Cluster<Paxos>, proposal: Proposal) -> String {
+fn in_words(params: &Paxos, cluster: &Cluster, proposal: Proposal) -> String {
     let Proposal { ballot, value } = proposal;
     format!("{value} (ballot {ballot} of {})", cluster.name(params.proposer_of(ballot)))
 }
 
 /// The value that a proposer has learned.
-fn learned(cluster: &Cluster<Paxos>, id: NodeId) -> Option<Value> {
+fn learned(cluster: &Cluster, id: NodeId) -> Option<Value> {
     let Node::Proposer(proposer) = cluster.node(id)? else { return None };
     (proposer.state == Proposing::Informed).then_some(proposer.value)
 }
 
-fn reaches_majority(params: &Paxos, cluster: &Cluster<Paxos>, proposer: NodeId) -> bool {
+fn reaches_majority(params: &Paxos, cluster: &Cluster, proposer: NodeId) -> bool {
     let reached = params.acceptor_ids().filter(|id| cluster.are_connected(proposer, *id));
     reached.count() >= majority(params.acceptors).into()
 }
 
-fn can_some_proposer_finish(params: &Paxos, cluster: &Cluster<Paxos>) -> bool {
+fn can_some_proposer_finish(params: &Paxos, cluster: &Cluster) -> bool {
     params.proposer_ids().any(|id| reaches_majority(params, cluster, id))
 }
 
 /// The proposers that know no value although they reach a majority. While none reaches one, all are waited for.
-fn uninformed(params: &Paxos, _: &Audit, cluster: &Cluster<Paxos>) -> Vec<NodeId> {
+fn uninformed(params: &Paxos, _: &Audit, cluster: &Cluster) -> Vec<NodeId> {
     let is_awaited =
         |id| reaches_majority(params, cluster, id) || !can_some_proposer_finish(params, cluster);
     collect(params.proposer_ids().filter(|id| learned(cluster, *id).is_none() && is_awaited(*id)))
 }
 
-fn describe_uninformed(_: &Paxos, cluster: &Cluster<Paxos>, id: NodeId) -> String {
+fn describe_uninformed(_: &Paxos, cluster: &Cluster, id: NodeId) -> String {
     format!("{} does not know a chosen value", cluster.name(id))
 }
 
@@ -174,7 +169,7 @@ fn time_to_learn(params: &Paxos) -> Duration {
 }
 
 /// Extra time on a lossy network. Nothing is resent within a ballot, so losing one of its four messages can fail it.
-fn retry_time(params: &Paxos, cluster: &Cluster<Paxos>) -> Duration {
+fn retry_time(params: &Paxos, cluster: &Cluster) -> Duration {
     (params.answer_timeout + params.back_off) * cluster.network().retries(4)
 }
 

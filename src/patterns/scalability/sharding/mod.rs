@@ -229,6 +229,7 @@ impl Pattern for Sharding {
         figure: figure::Placement,
         view: view::node,
         view_disk: view::disk,
+        describe: view::message,
         testify: testimony::give,
     }
 
@@ -265,10 +266,6 @@ impl Pattern for Sharding {
 
     fn state(&self, node: &Node) -> u8 {
         view::state(self, node)
-    }
-
-    fn describe(&self, message: &Message) -> MessageView {
-        message.describe(self)
     }
 }
 

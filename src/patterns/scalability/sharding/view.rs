@@ -82,54 +82,47 @@ fn show_items(disk: &Disk, view: &mut NodeView) {
     view.list("values", values.map(|(key, value)| format!("{key}={value}")));
 }
 
-impl Message {
-    pub fn describe(&self, params: &Sharding) -> MessageView {
-        match self {
-            Message::Request(request) | Message::Gather(request) => {
-                request.describe(params, request.epoch)
-            }
-            Message::WrongShard(request, epoch) => request.describe(params, *epoch),
-            Message::Gathered(request, keys) => {
-                let mut view = request.describe(params, request.epoch);
-                view.field("keys", letters(keys));
-                view.label = letters(keys);
-                view
-            }
-            Message::Response(client, serial, value) => {
-                let (label, value): (&dyn fmt::Display, &dyn fmt::Display) = match value {
-                    Some(value) => (value, value),
-                    None => (&"done", &"none"),
-                };
-                let client = params.name(*client);
-                MessageView::new(
-                    label,
-                    &[("client", &client), ("serial", serial), ("value", value)],
-                )
-            }
-            Message::ScanResponse(serial, keys) => {
-                let label = format_args!("{} keys", keys.len());
-                MessageView::new(label, &[("serial", serial), ("keys", &letters(keys))])
-            }
-            Message::MapRequest => MessageView::labelled("which map?"),
-            Message::NewMap(map) => of_epoch("members", names(&map.members), map.epoch),
-            Message::Settled(epoch) => MessageView::new("has all its keys", &[("epoch", epoch)]),
-            Message::Transfer(epoch, items) => {
-                of_epoch("keys", words(set(items.iter().map(|(key, _)| *key))), *epoch)
-            }
-            Message::TransferResponse(epoch, keys) => of_epoch("keys", letters(keys), *epoch),
+pub(super) fn message(params: &Sharding, message: &Message) -> MessageView {
+    match message {
+        Message::Request(request) | Message::Gather(request) => {
+            of_request(params, request, request.epoch)
         }
+        Message::WrongShard(request, epoch) => of_request(params, request, *epoch),
+        Message::Gathered(request, keys) => {
+            let mut view = of_request(params, request, request.epoch);
+            view.field("keys", letters(keys));
+            view.label = letters(keys);
+            view
+        }
+        Message::Response(client, serial, value) => {
+            let (label, value): (&dyn fmt::Display, &dyn fmt::Display) = match value {
+                Some(value) => (value, value),
+                None => (&"done", &"none"),
+            };
+            let client = params.name(*client);
+            MessageView::new(label, &[("client", &client), ("serial", serial), ("value", value)])
+        }
+        Message::ScanResponse(serial, keys) => {
+            let label = format_args!("{} keys", keys.len());
+            MessageView::new(label, &[("serial", serial), ("keys", &letters(keys))])
+        }
+        Message::MapRequest => MessageView::labelled("which map?"),
+        Message::NewMap(map) => of_epoch("members", names(&map.members), map.epoch),
+        Message::Settled(epoch) => MessageView::new("has all its keys", &[("epoch", epoch)]),
+        Message::Transfer(epoch, items) => {
+            of_epoch("keys", words(set(items.iter().map(|(key, _)| *key))), *epoch)
+        }
+        Message::TransferResponse(epoch, keys) => of_epoch("keys", letters(keys), *epoch),
     }
 }
 
-impl Request {
-    fn describe(&self, params: &Sharding, epoch: Epoch) -> MessageView {
-        let Request { client, serial, op, .. } = self;
-        let client = params.name(*client);
-        MessageView::new(
-            op,
-            &[("client", &client), ("serial", serial), ("request", op), ("epoch", &epoch)],
-        )
-    }
+fn of_request(params: &Sharding, request: &Request, epoch: Epoch) -> MessageView {
+    let Request { client, serial, op, .. } = request;
+    let client = params.name(*client);
+    MessageView::new(
+        op,
+        &[("client", &client), ("serial", serial), ("request", op), ("epoch", &epoch)],
+    )
 }
 
 /// A message with one value, which is its label, and an epoch.

@@ -238,10 +238,8 @@ fn is_querying(stage: Stage) -> bool {
 
 /// `None` unless the node is a running client.
 pub(super) fn stage(cluster: &Cluster, id: NodeId) -> Option<Stage> {
-    match cluster.node(id)? {
-        Node::Client(stage) => Some(*stage),
-        Node::Cache(_) | Node::Database(_) => None,
-    }
+    let Node::Client(stage) = cluster.node(id)? else { return None };
+    Some(*stage)
 }
 
 pub(super) fn cache(cluster: &Cluster) -> Cache {

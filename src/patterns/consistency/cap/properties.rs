@@ -76,10 +76,8 @@ impl Audit {
 }
 
 fn client<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Client> {
-    match cluster.node(id)? {
-        Node::Client(client) => Some(client),
-        Node::Replica(_) => None,
-    }
+    let Node::Client(client) = cluster.node(id)? else { return None };
+    Some(client)
 }
 
 fn has_observed(_: &Cap, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {

@@ -161,10 +161,8 @@ impl Dependent {
 }
 
 fn client<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Client> {
-    match cluster.node(id)? {
-        Node::Client(client) => Some(client),
-        Node::Primary(_) | Node::Replica(_) => None,
-    }
+    let Node::Client(client) = cluster.node(id)? else { return None };
+    Some(client)
 }
 
 /// The n-th entry that a replica has replayed is the primary's n-th. Only what is new at this server is compared.

@@ -183,10 +183,8 @@ fn clocks_agree(_: &Tracing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Ve
 }
 
 pub(super) fn service<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Service> {
-    match cluster.node(id)? {
-        Node::Service(service) => Some(service),
-        Node::Client(_) => None,
-    }
+    let Node::Service(service) = cluster.node(id)? else { return None };
+    Some(service)
 }
 
 fn jobs<'a>(cluster: &'a Cluster, id: NodeId) -> impl Iterator<Item = &'a Job> {
@@ -204,10 +202,8 @@ fn new_inner_job<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Job> {
 }
 
 fn client<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Client> {
-    match cluster.node(id)? {
-        Node::Client(client) => Some(client),
-        Node::Service(_) => None,
-    }
+    let Node::Client(client) = cluster.node(id)? else { return None };
+    Some(client)
 }
 
 /// The clients that wait for a response, with the numbers of their requests.

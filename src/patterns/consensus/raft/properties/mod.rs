@@ -147,10 +147,8 @@ impl Raft {
 
 /// The server with this number; none if that node is a client, or down.
 pub(super) fn server<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Server> {
-    match cluster.node(id)? {
-        Node::Server(server) => Some(server),
-        Node::Client(_) => None,
-    }
+    let Node::Server(server) = cluster.node(id)? else { return None };
+    Some(server)
 }
 
 fn running_servers<'a>(cluster: &'a Cluster) -> impl Iterator<Item = (NodeId, &'a Server)> {

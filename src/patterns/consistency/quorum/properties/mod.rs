@@ -201,10 +201,8 @@ fn remember(latest: &mut VecMap<Key, Vec<Witnessed>>, key: Key, new: Witnessed) 
 }
 
 fn client<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Client> {
-    match cluster.node(id)? {
-        Node::Client(client) => Some(client),
-        Node::Replica(_) => None,
-    }
+    let Node::Client(client) = cluster.node(id)? else { return None };
+    Some(client)
 }
 
 pub(super) fn waiting<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Waiting> {

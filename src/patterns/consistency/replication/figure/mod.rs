@@ -250,10 +250,8 @@ fn row(id: NodeId) -> usize {
 }
 
 fn running<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Server> {
-    match cluster.node(id)? {
-        Node::Server(server) => Some(server),
-        Node::Manager(_) | Node::Client(_) => None,
-    }
+    let Node::Server(server) = cluster.node(id)? else { return None };
+    Some(server)
 }
 
 fn is_degraded(cluster: &Cluster, id: NodeId) -> bool {

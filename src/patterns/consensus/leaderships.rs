@@ -49,9 +49,7 @@ impl Leaderships {
             self.leading.insert(node);
             let predecessors = self.latest.back().map_or(0, |last| last.predecessors + 1);
             self.latest.push_back(Leadership { term: replica.term, predecessors });
-            if self.latest.len() > REMEMBERED {
-                self.latest.pop_front();
-            }
+            self.latest.drain(..self.latest.len().saturating_sub(REMEMBERED));
         }
     }
 

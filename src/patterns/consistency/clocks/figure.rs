@@ -177,10 +177,8 @@ impl Timestamps {
         let again = if first_row.is_some() { " for the second time" } else { "" };
         self.last_write = Some(format!("{name} has issued the id {id}{again}"));
 
-        if self.ids.len() == RECENT_MAX {
-            self.ids.remove(0);
-        }
         self.ids.push((id, self.rows));
+        self.ids.drain(..self.ids.len().saturating_sub(RECENT_MAX));
         self.add_id(cluster, write.node, format!(": {write}"), chip);
     }
 

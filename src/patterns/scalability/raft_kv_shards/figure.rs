@@ -377,7 +377,5 @@ fn copies(list: &[u32], value: u32) -> usize {
 
 fn push_recent<T>(recent: &mut VecDeque<T>, item: T) {
     recent.push_back(item);
-    if recent.len() > WINDOW {
-        recent.pop_front();
-    }
+    recent.drain(..recent.len().saturating_sub(WINDOW));
 }

@@ -73,11 +73,9 @@ impl Illustrator<Tracing> for Traces {
         }
         if let Some((_, &Message::Call { work: Work::Get, request, .. })) = step.received() {
             self.latest.retain(|trace| trace.request != request);
-            if self.latest.len() == FOLLOWED {
-                self.latest.remove(0);
-            }
             let root = Call::new(step.node, Work::Get, None, cluster.clock(step.node));
             self.latest.push(Trace { request, calls: vec![root] });
+            self.latest.drain(..self.latest.len().saturating_sub(FOLLOWED));
         }
         self.latest.iter_mut().for_each(|trace| trace.observe(cluster, step));
 

@@ -176,10 +176,8 @@ impl Commit {
 }
 
 fn remember<T>(latest: &mut Vec<T>, item: T) {
-    if latest.len() == REMEMBERED {
-        latest.remove(0);
-    }
     latest.push(item);
+    latest.drain(..latest.len().saturating_sub(REMEMBERED));
 }
 
 /// The explanations.

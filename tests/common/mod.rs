@@ -21,7 +21,8 @@ pub fn pattern(id: &str) -> &'static Entry {
 /// A scenario with these lines. The first line, with the version, may be missing.
 #[track_caller]
 pub fn scenario(lines: &str) -> Scenario {
-    let version = if lines.starts_with("faultline ") { "" } else { "faultline 1\n" };
+    let has_version = lines.lines().any(|line| line.starts_with("faultline "));
+    let version = if has_version { "" } else { "faultline 1\n" };
     Scenario::parse(&format!("{version}{lines}"), ALL)
         .unwrap_or_else(|error| panic!("{error}\n{lines}"))
 }

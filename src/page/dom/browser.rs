@@ -197,7 +197,8 @@ pub fn set_dialog(id: &str, open: bool) {
 /// Focuses an element, and selects the text of a field.
 pub fn select(id: &str) {
     let Some(target) = element::<Element>(id) else { return };
-    super::focus::give_focus(&target);
+    let _ = target.dyn_ref::<HtmlElement>().map(HtmlElement::focus);
+    let _ = target.dyn_ref::<web_sys::SvgElement>().map(web_sys::SvgElement::focus);
     if let Some(input) = target.dyn_ref::<HtmlInputElement>() {
         input.select();
     }

@@ -23,8 +23,8 @@
 //! - `MANIFEST.json` lists the histories of Knossos and Porcupine as `{"path", "expected"}`, where `expected` is
 //!   `linearizable` or `NOT linearizable`.
 //! - `vectors/*.json` are tables transcribed from the unit tests of akka/akka, App-vNext/Polly, brandur/redis-cell,
-//!   dgryski/go-jump, envoyproxy/envoy, etcd-io/raft, golang/time, hashicorp/memberlist, resilience4j/resilience4j,
-//!   sony/gobreaker and uber-go/ratelimit. Each names its source file, commit and licence.
+//!   dgryski/go-jump, envoyproxy/envoy, etcd-io/raft, golang/time, hashicorp/memberlist, resilience4j/resilience4j
+//!   and sony/gobreaker. Each names its source file, commit and licence.
 //! - `vectors/aws_backoff_reference.csv` has computed results of the simulation in AWS's article on back-off and
 //!   jitter.
 

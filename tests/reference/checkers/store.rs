@@ -37,7 +37,7 @@ pub struct Move {
 
 /// Some events of three processes on one or two keys.
 pub fn moves(most: usize) -> impl Strategy<Value = Vec<Move>> {
-    let one = (0..3u64, 0..2u8, any::<u8>(), 0..3u8, prop::bool::weighted(0.1));
+    let one = (0..3u64, 0..3u8, any::<u8>(), 0..3u8, prop::bool::weighted(0.1));
     let one = one.prop_map(|(process, key, call, value, gives_up)| Move {
         process,
         key: key / 2,

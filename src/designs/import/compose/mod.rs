@@ -201,7 +201,7 @@ fn apply_profiles(
     Ok(())
 }
 
-/// The texts in a without the empty ones.
+/// The texts in a list, without the empty ones.
 fn texts(value: &Value) -> Vec<String> {
     listed(value).iter().map(|it| plain(it.text())).filter(|it| !it.is_empty()).collect()
 }

@@ -53,7 +53,7 @@ pub fn map(fields: impl IntoIterator<Item = (String, Owned)>) -> Owned {
     Value::Map(unique)
 }
 
-/// The items of a or a value that stands for a list of one.
+/// The items of a list, or a value that stands for a list of one.
 pub fn listed<'a, 'b>(value: &'b Value<'a>) -> &'b [Value<'a>] {
     match value {
         Value::List(items) => items,

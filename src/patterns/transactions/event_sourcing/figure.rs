@@ -77,7 +77,7 @@ impl Illustrator<EventSourcing> for Stream {
         };
         let caption = caption.unwrap_or_else(|| match version {
             0 => format!("Account {account} has no events yet"),
-            _ => format!("No balance is stored: services compute it by replaying the stream, which is at version {version}"),
+            _ => format!("Services compute the balance by replaying the stream, which is at version {version}"),
         });
         let stream = stream.show(STREAM_COLUMNS, footer.into_iter().collect());
         Figure::new(&format!("Event stream of account {account}"), stream, caption)

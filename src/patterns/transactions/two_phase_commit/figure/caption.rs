@@ -72,7 +72,7 @@ impl Transaction<'_> {
         if !blocked.is_empty() {
             return Some(Caption {
                 remark: broken(
-                    "Blocked: no decision, and the locks stay held|Blocked, with locks held",
+                    "Blocked: no decision heard, and locks stay held|Blocked, with locks held",
                 ),
                 sentence: format!(
                     "{} can neither commit nor abort {tid} without a decision from {coordinator}",

@@ -7,7 +7,8 @@ use crate::report::Report;
 use crate::{browser, sh, suites};
 
 /// The benchmarks in `tests/e2e`.
-const SCRIPTS: [&str; 6] = ["sight", "frames", "playback", "findings", "tasks", "schedules"];
+const SCRIPTS: [&str; 7] =
+    ["sight", "frames", "playback", "findings", "table", "tasks", "schedules"];
 
 /// What happens with the ratios of the benchmarks.
 #[derive(Clone, Copy, PartialEq, Eq)]

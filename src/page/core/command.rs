@@ -4,12 +4,12 @@
 //! carries it out.
 
 use crate::charts::command::ChartsCommand;
+use crate::chunk::Chunk;
 use crate::comparison::command::ComparisonCommand;
 use crate::design::command::CanvasCommand;
 use crate::docs::Docs;
 use crate::editor::command::EditorCommand;
 use crate::importing::command::ImportCommand;
-use crate::loading::Chunk;
 use crate::notes::command::{NoteCommand, NoteEdit};
 use crate::onboarding::command::TourCommand;
 use crate::panels::command::PanelCommand;

@@ -30,6 +30,7 @@ pub mod announcements;
 pub mod architecture;
 pub mod cached;
 pub mod charts;
+pub mod chunk;
 pub mod command;
 pub mod comparison;
 pub mod decision_table;

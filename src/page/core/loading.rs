@@ -1,5 +1,6 @@
 //! Finds what has to be loaded before a command can be carried out, or a scenario can be read.
 
+use crate::chunk::Chunk;
 use crate::command::Command;
 use crate::comparison::command::{CompareWith, ComparisonCommand};
 use crate::design::DESIGN;
@@ -22,28 +23,6 @@ use scenario::Scenario;
 use scenario::address::{self, Address};
 use scenario::link::{self, Link};
 use scenario::salvage::{is_wrapped_link, salvage};
-
-/// A chunk that is loaded after the page can be used.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Chunk {
-    /// Most dialogs and panels, the tour and the space-time diagram.
-    Tools,
-    /// The dialog for sharing, and the exports.
-    Share,
-    /// The text editor for designs.
-    Editor,
-}
-
-impl Chunk {
-    /// The message when it cannot be fetched.
-    pub fn not_loaded(self) -> String {
-        catalogue::not_loaded(match self {
-            Chunk::Tools => "Some panels and dialogs",
-            Chunk::Share => "The share dialog",
-            Chunk::Editor => "The text editor",
-        })
-    }
-}
 
 /// The chunk with the view that a command opens.
 pub fn chunk(command: &Command) -> Option<Chunk> {

@@ -1,7 +1,7 @@
 //! Notices over the stage: one sentence each, perhaps with a button.
 
+use crate::chunk::Chunk;
 use crate::command::Command;
-use crate::loading::Chunk;
 use crate::share::releases::ReleaseOffer;
 use crate::shared::readable;
 use run::syntax::shown;

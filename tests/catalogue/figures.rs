@@ -93,7 +93,7 @@ const EVIDENCE: &[(&str, &str, &str)] = &[
     ("timeout", "no-timeouts", "still blocked"),
     ("timeout", "no-cancellation", "still blocked"),
     ("tracing", "lost-context", "separate trace"),
-    ("two-phase-commit", "blocked", "the locks stay held"),
+    ("two-phase-commit", "blocked", "locks stay held"),
     ("two-phase-commit", "no-decision", "never decides"),
     ("write-ahead-log", "fsyncgate", "acknowledged x=1 lost"),
     ("write-ahead-log", "lost-write", "acknowledged b=2 lost"),

@@ -27,14 +27,15 @@ impl Pane {
 impl Model {
     /// Gives the timelines and charts of both panes the same scales; true if one has changed.
     pub fn match_chart_scales(&mut self) -> bool {
-        let needs = |pane: &Pane| {
+        let needs = |pane: &mut Pane| {
             let scales = pane.timeline.chart.metrics.as_ref().map(|it| it.scales());
-            (scales.unwrap_or_default(), pane.session.scenario().until)
+            (scales.unwrap_or_default(), pane.session.scenario().until, pane.follow_horizon())
         };
-        let mut all = Vec::from_iter(self.panes.iter().map(needs));
+        let mut all = Vec::from_iter(self.panes.iter_mut().map(needs));
         all.resize(2, Default::default());
         let mut changed = false;
-        for (pane, (scales, end)) in self.panes.iter_mut().zip(all.into_iter().rev()) {
+        for (pane, (scales, end, horizon)) in self.panes.iter_mut().zip(all.into_iter().rev()) {
+            changed |= std::mem::replace(&mut pane.steps.horizon_beside, horizon) != horizon;
             let state = &mut pane.timeline.state;
             if (&state.scales_beside, state.end_beside) != (&scales, end) {
                 (state.scales_beside, state.end_beside, changed) = (scales, end, true);

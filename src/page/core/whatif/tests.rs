@@ -277,11 +277,24 @@ fn the_table_can_be_stopped_and_a_row_opens_beside_the_run() {
     let without =
         Vec::from_iter(model.panes.iter().map(|pane| pane.session.scenario().setup.without.len()));
     assert_eq!((without, model.whatif.is_open, model.next_step()), (vec![0, 1], false, None));
+}
 
-    let ends = |end: fn(&Pane) -> Time| Vec::from_iter(model.panes.iter().map(end));
-    let runs = ends(|pane| pane.session.scenario().until);
+#[test]
+fn a_run_beside_a_live_one_has_its_time_scale() {
+    let mut model = split_brain();
+    let text = "faultline 1\npattern raft\nuntil 4s\n";
+    update(
+        &mut model,
+        Command::Comparison(ComparisonCommand::Open(CompareWith::Text(text.into()))),
+    );
+    model.panes.iter_mut().for_each(Pane::follow_steps);
+
+    let ends = |end: fn(&Pane) -> Option<Time>| Vec::from_iter(model.panes.iter().flat_map(end));
+    let runs = ends(|pane| Some(pane.session.scenario().until));
+    let lanes = ends(|pane| Some(pane.timeline.chart().scale.to));
+    let tracks = ends(|pane| pane.steps.shown().scaled_to);
     assert_ne!(runs[0], runs[1]);
-    assert_eq!(ends(|pane| pane.timeline.chart().scale.to), [runs[0].max(runs[1]); 2]);
+    assert_eq!((lanes[0], tracks[0]), (lanes[1], tracks[1]));
 }
 
 #[test]

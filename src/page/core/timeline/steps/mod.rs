@@ -22,6 +22,8 @@ pub struct StepState {
     outcomes: Cached<u32, outcomes::Lookahead>,
     /// The id of a live run's document, and how much of it the timeline shows.
     horizon: Option<(u32, Time)>,
+    /// That of a live run in the other pane.
+    pub(super) horizon_beside: Option<Time>,
     /// The words of the story's result, by the run's edition and the time of that result.
     result: Cached<(u32, Time), String>,
 }

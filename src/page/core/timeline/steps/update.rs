@@ -13,7 +13,7 @@ const FIRST_HORIZON_S: f64 = 15.0;
 impl Pane {
     /// Brings the steps up to date.
     pub fn follow_steps(&mut self) {
-        let horizon = self.follow_horizon();
+        let horizon = self.follow_horizon().max(self.steps.horizon_beside);
         let session = &self.session;
         let edition = session.edition();
         let counts = [
@@ -44,7 +44,7 @@ impl Pane {
     }
 
     /// A live run has no end to show. Its timeline doubles whenever the cursor or an action gets beyond it.
-    fn follow_horizon(&mut self) -> Option<Time> {
+    pub(crate) fn follow_horizon(&mut self) -> Option<Time> {
         let document = self.session.document_id();
         let known = self.steps.horizon.filter(|(of, _)| *of == document && self.is_live());
         let first = || Some(Time((SPEEDS[self.live_speed()?].0 * FIRST_HORIZON_S * 1e6) as u64));

@@ -123,11 +123,11 @@ impl TimelineView {
         session: &mut Session,
         (timeline, owners): (&Timeline, &Owners),
         (width, page_height): (f64, f64),
-        (visible, end): (VisiblePart, Time),
+        visible: VisiblePart,
         subject: Subject,
     ) -> TimelineView {
         let narrow = is_narrow(width);
-        let scale = scale(session, width, visible, end);
+        let scale = scale(session, width, visible);
         if visible == VisiblePart::Steps {
             return TimelineView { scale, ..TimelineView::empty() };
         }
@@ -259,8 +259,8 @@ fn room(session: &Session, page_height: f64) -> f64 {
     (page_height / 2.0 - AROUND - TOP - branches - BOTTOM).floor().max(LEAST)
 }
 
-/// The time axis of a timeline. The whole of it goes up to `end`.
-pub fn scale(session: &Session, width: f64, visible: VisiblePart, end: Time) -> Scale {
+/// The time axis of a timeline.
+pub fn scale(session: &Session, width: f64, visible: VisiblePart) -> Scale {
     let has_charts = session.stage().is_design() && visible != VisiblePart::Slim;
     let left = match has_charts {
         true if width < 3.0 * metrics::LABELS => 8.0,
@@ -271,7 +271,7 @@ pub fn scale(session: &Session, width: f64, visible: VisiblePart, end: Time) -> 
     match visible {
         VisiblePart::Range(part) => Scale { from: part.from, to: part.to, left, right },
         VisiblePart::Whole | VisiblePart::Steps | VisiblePart::Slim => {
-            Scale { from: Time::ZERO, to: end, left, right }
+            Scale { from: Time::ZERO, to: session.scenario().until, left, right }
         }
     }
 }
@@ -358,7 +358,7 @@ mod tests {
             &mut session,
             (&timeline, &Owners::default()),
             (1_000.0, 800.0),
-            (VisiblePart::Whole, Time(2_000_000)),
+            VisiblePart::Whole,
             Subject::System,
         );
         let told: Vec<&str> = view.marks.iter().map(|(_, it)| it.words.as_str()).collect();

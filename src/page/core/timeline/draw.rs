@@ -18,10 +18,9 @@ impl Pane {
         // page.
         let size = (self.timeline.width, self.timeline.page_height);
         let (visible, subject) = (self.timeline.visible(), self.metrics_subject());
-        let end = self.session.scenario().until.max(self.timeline.end_beside);
         let known = match self.stage() {
             Stage::Design => {
-                let scale = chart::scale(&self.session, self.timeline.width, visible, end);
+                let scale = chart::scale(&self.session, self.timeline.width, visible);
                 let sim = self.session.sim();
                 (
                     metrics::progress(sim.samples(), &scale),
@@ -32,7 +31,7 @@ impl Pane {
         };
         let charted = Charted {
             edition: self.session.edition(),
-            until: (self.session.scenario().until, end),
+            until: self.session.scenario().until,
             unrecorded: self.session.unrecorded_verdicts().map(|(_, at, _)| at).max(),
             divergence: self.timeline.divergence,
             scales_beside: self.timeline.scales_beside.clone(),
@@ -50,7 +49,7 @@ impl Pane {
             &mut self.session,
             (&self.timeline.history, &owners),
             size,
-            (visible, end),
+            visible,
             subject,
         );
         chart.divergence = self.timeline.divergence;

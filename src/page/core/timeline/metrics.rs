@@ -27,18 +27,18 @@ impl Pane {
 impl Model {
     /// Gives the timelines and charts of both panes the same scales; true if one has changed.
     pub fn match_chart_scales(&mut self) -> bool {
-        let needs = |pane: &mut Pane| {
-            let scales = pane.timeline.chart.metrics.as_ref().map(|it| it.scales());
-            (scales.unwrap_or_default(), pane.session.scenario().until, pane.follow_horizon())
-        };
-        let mut all = Vec::from_iter(self.panes.iter_mut().map(needs));
-        all.resize(2, Default::default());
+        let scales = |pane: &Pane| pane.timeline.chart.metrics.as_ref().map(|it| it.scales());
+        let mut all: Vec<_> = self.panes.iter().map(|it| scales(it).unwrap_or_default()).collect();
+        all.resize(2, Vec::new());
+        let mut horizons = Vec::from_iter(self.panes.iter_mut().map(Pane::follow_horizon));
+        horizons.resize(2, None);
         let mut changed = false;
-        for (pane, (scales, end, horizon)) in self.panes.iter_mut().zip(all.into_iter().rev()) {
-            changed |= std::mem::replace(&mut pane.steps.horizon_beside, horizon) != horizon;
-            let state = &mut pane.timeline.state;
-            if (&state.scales_beside, state.end_beside) != (&scales, end) {
-                (state.scales_beside, state.end_beside, changed) = (scales, end, true);
+        for (pane, beside) in self.panes.iter_mut().zip(horizons.into_iter().rev()) {
+            changed |= std::mem::replace(&mut pane.steps.horizon_beside, beside) != beside;
+        }
+        for (pane, beside) in self.panes.iter_mut().zip(all.into_iter().rev()) {
+            if pane.timeline.scales_beside != beside {
+                (pane.timeline.state.scales_beside, changed) = (beside, true);
                 pane.draw_chart();
             }
         }

@@ -59,8 +59,7 @@ struct Charted {
     edition: u32,
     /// How far the run is known: the number of records, or for a design that of its charts' columns and violations.
     known: (usize, usize),
-    /// The end of the run, and of its axis.
-    until: (Time, Time),
+    until: Time,
     /// The width of the timeline, and the height of the window.
     size: (f64, f64),
     visible: VisiblePart,
@@ -184,8 +183,6 @@ pub struct TimelineState {
     pub page_height: f64,
     /// The scales that the charts in the other pane need.
     pub scales_beside: Vec<(Quantity, f64)>,
-    /// The end of the run in the other pane.
-    pub end_beside: Time,
     /// Whether the state has to be stored.
     pub unsaved: bool,
 }
@@ -220,7 +217,6 @@ impl TimelineState {
             divergence: None,
             page_height: 800.0,
             scales_beside: Vec::new(),
-            end_beside: Time::ZERO,
             unsaved: false,
         }
     }

@@ -289,12 +289,8 @@ fn a_run_beside_a_live_one_has_its_time_scale() {
     );
     model.panes.iter_mut().for_each(Pane::follow_steps);
 
-    let ends = |end: fn(&Pane) -> Option<Time>| Vec::from_iter(model.panes.iter().flat_map(end));
-    let runs = ends(|pane| Some(pane.session.scenario().until));
-    let lanes = ends(|pane| Some(pane.timeline.chart().scale.to));
-    let tracks = ends(|pane| pane.steps.shown().scaled_to);
-    assert_ne!(runs[0], runs[1]);
-    assert_eq!((lanes[0], tracks[0]), (lanes[1], tracks[1]));
+    let ends = Vec::from_iter(model.panes.iter().map(|pane| pane.steps.shown().scaled_to));
+    assert!(ends[0].is_some() && ends[0] == ends[1], "{ends:?}");
 }
 
 #[test]

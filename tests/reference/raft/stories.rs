@@ -70,7 +70,7 @@ fn the_story_of_figure_7_has_the_logs_of_the_paper() {
 /// How many servers became leader in a part of the story with the given seed.
 fn elections(story: &mut Scenario, seed: u64, from: Time, to: Time) -> usize {
     story.setup.seed = Seed(seed);
-    let sim = run_to(&story, to);
+    let sim = run_to(story, to);
     let won = |what: EventKind| {
         what == EventKind::Moved { from: State::Candidate as u8, to: State::Leader as u8 }
     };

@@ -11,7 +11,7 @@ use super::load::{Level, Load, Workload};
 use super::order::{Measurement, Symptom};
 use super::resource::ResourceKind;
 use super::words;
-use crate::findings::cause::is_about_data;
+use crate::faults::is_about_data;
 
 /// The capacity of a design.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -9,8 +9,8 @@ use language::model::{Arrivals, Block, Kind};
 
 use super::load::Load;
 use super::report::{Degraded, Report, Unrelated};
+use crate::faults::is_about_data;
 use crate::faults::{Cell, Table};
-use crate::findings::cause::is_about_data;
 use crate::findings::{Basis, Finding, Harm, Weakness, identity};
 
 impl Report {

@@ -8,10 +8,11 @@ use std::ops::Range;
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use language::model::{Claim, Instruction, Kind, Query};
+use language::model::{Instruction, Kind, Query};
 use language::step_fault::{Step, operation_name};
 use pattern::telemetry::{Event, OperationKind, Source};
 
+use super::derive::is_about_data;
 use super::fault::{LONGEST, Scope};
 use super::plan::Plan;
 use super::survey::{self, Hold, POLL, WARM_UP};
@@ -35,10 +36,7 @@ enum Grip<'a> {
 impl Plan {
     /// Finds the moments under some seeds.
     pub(super) fn aim(&mut self, seeds: Range<u64>) -> Result<(), String> {
-        let is_about_data = |claim: &Claim| {
-            !matches!(claim, Claim::Objective(_) | Claim::LevelBelow(..) | Claim::AgeBelow(..))
-        };
-        let fatal = match self.model.promises.iter().any(|own| is_about_data(&own.claim)) {
+        let fatal = match self.model.promises.iter().any(|own| is_about_data(Some(&own.claim))) {
             true => dangers::fatal_steps(&self.base)?,
             false => Vec::new(),
         };

@@ -24,7 +24,7 @@ impl Plan {
         let (target, claim) = (&self.targets[fault.target], self.claim(property));
         let is_objective = matches!(claim, Some(Claim::Objective(_)));
         let is_backlog = matches!(claim, Some(Claim::LevelBelow(..) | Claim::AgeBelow(..)));
-        let is_data = claim.is_some() && !is_objective && !is_backlog;
+        let is_data = is_about_data(claim);
         let deadline = self.deadlines[property];
         let is_invariant = is_data && deadline == Duration::ZERO;
         let can_wait = is_invariant || is_data && fault.duration() <= tolerable(deadline);
@@ -321,6 +321,13 @@ impl Plan {
     fn blocks_of<'a>(&'a self, target: &'a Target) -> impl Iterator<Item = &'a Block> {
         target.blocks.iter().map(|block| &self.model.blocks[*block])
     }
+}
+
+/// Whether a claim is about facts or values, and not about success, latency or backlog.
+pub fn is_about_data(claim: Option<&Claim>) -> bool {
+    claim.is_some_and(|claim| {
+        !matches!(claim, Claim::Objective(_) | Claim::LevelBelow(..) | Claim::AgeBelow(..))
+    })
 }
 
 /// The longest outage that a deadline has to allow for, in whole seconds. The last third is left for catching up.

@@ -44,6 +44,7 @@ pub use size::Size;
 pub use survey::{OUTAGE, Options, Survey, workload};
 pub use table::{Cell, Outcome, Row, Table};
 
+pub(crate) use derive::is_about_data;
 pub(crate) use fault::LONGEST;
 pub(crate) use meter::{Impact, Strain, failures};
 pub(crate) use survey::input_of;

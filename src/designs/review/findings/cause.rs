@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Harm, coverage};
 use crate::faults::{
-    Cell, Fault, Lapse, Length, Mode, Plan, Run, Scope, Size, Strain, Table, Target,
+    Cell, Fault, Lapse, Length, Mode, Plan, Run, Scope, Size, Strain, Table, Target, is_about_data,
 };
 use crate::need::{self, ALL};
 
@@ -121,13 +121,6 @@ impl Cause {
             OptionalWait(_) | Spreads => Harm::Spreads,
         }
     }
-}
-
-/// Whether a claim is about facts or values, and not about success, latency or backlog.
-pub fn is_about_data(claim: Option<&Claim>) -> bool {
-    claim.is_some_and(|claim| {
-        !matches!(claim, Claim::Objective(_) | Claim::LevelBelow(..) | Claim::AgeBelow(..))
-    })
 }
 
 /// The edge that a part is, if it is one.

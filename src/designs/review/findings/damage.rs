@@ -3,8 +3,8 @@
 use kernel::prose::{agree, count};
 use language::model::Kind;
 
-use super::cause::is_about_data;
 use super::{Basis, Harm, Weakness, identity, words};
+use crate::faults::is_about_data;
 use crate::faults::{Damaged, Flaw, Run, Table};
 
 /// One kind of damage, block by block.

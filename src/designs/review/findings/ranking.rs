@@ -3,9 +3,9 @@
 use kernel::order::by_key;
 use language::keys::key_name;
 
-use super::cause::{self, Cause, CellSymptom};
+use super::cause::{Cause, CellSymptom};
 use super::{Finding, Harm, Topic};
-use crate::faults::{Cell, Mode, Outcome, Plan, Size, Table};
+use crate::faults::{Cell, Mode, Outcome, Plan, Size, Table, is_about_data};
 use crate::why::Mechanism;
 
 /// Damage to data is told by its worst cell if that has more than this many times the victims of the clearest one.
@@ -70,7 +70,7 @@ pub(super) fn sort(table: &Table, findings: &mut [Finding]) {
         &|finding| finding.basis as u64,
         &|finding| Tier::of(table, finding) as u64,
         &|finding| finding.harm as u64,
-        &|finding| (!cause::is_about_data(table.plan.claim(finding.property))).into(),
+        &|finding| (!is_about_data(table.plan.claim(finding.property))).into(),
         &|finding| descending(finding.size.as_ref()),
     ];
     // The sort is stable, so the criterion that it gets last counts most.

@@ -22,7 +22,7 @@ pub struct StepState {
     outcomes: Cached<u32, outcomes::Lookahead>,
     /// The id of a live run's document, and how much of it the timeline shows.
     horizon: Option<(u32, Time)>,
-    /// That of a live run in the other pane.
+    /// The horizon of a live run in the other pane, so that both tracks have one scale.
     pub(super) horizon_beside: Option<Time>,
     /// The words of the story's result, by the run's edition and the time of that result.
     result: Cached<(u32, Time), String>,

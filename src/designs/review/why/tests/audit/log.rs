@@ -260,7 +260,7 @@ impl<'a> Log<'a> {
         self.entries.iter().filter(move |call| call.block == edge.from && call.calls(edge.to))
     }
 
-    /// Those of one request.
+    /// The calls of one request along an edge.
     pub fn calls_along(&self, edge: Edge, request: u32) -> impl Iterator<Item = &Entry> {
         self.all_calls(edge).filter(move |call| call.request == Some(request))
     }
@@ -292,7 +292,7 @@ impl<'a> Log<'a> {
         self.of_request(request).filter(|entry| entry.is_call())
     }
 
-    /// Those of a block.
+    /// The entries of a request at one block.
     pub fn of_request_at(&self, request: u32, block: usize) -> impl Iterator<Item = &Entry> {
         self.of_request(request).filter(move |entry| entry.block == block)
     }

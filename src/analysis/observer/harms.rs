@@ -9,10 +9,9 @@ use kernel::time::{Duration, Time};
 use pattern::ledger::{self, Slot};
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult};
-use scenario::Scenario;
 
-use crate::story::{Fact, final_results, report_of};
-use crate::{Count, Harm, Story};
+use crate::story::Fact;
+use crate::{Count, Harm, Report, Story};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Metric {
@@ -89,21 +88,22 @@ impl Metric {
 }
 
 impl Harms {
-    /// The harms of a scenario's run that ends at its cursor.
-    pub fn of(scenario: &Scenario, sim: &dyn Sim) -> Harms {
-        let assessments = final_results(scenario, sim);
-        let report = report_of(sim);
-        let story = Story::of(sim, &assessments, report.as_ref());
-
+    /// The harms of a run up to its cursor, with what its story was made of.
+    pub fn of(
+        sim: &dyn Sim,
+        story: &Story,
+        assessments: &[Assessment],
+        report: Option<&Report>,
+    ) -> Harms {
         let mut harms = Harms { readings: Vec::new(), served: story.service.served() };
         for found in report.iter().flat_map(|report| &report.counts) {
             harms.add_count(found);
         }
-        harms.add_outcomes(sim, &story);
-        for assessment in &assessments {
-            harms.add_property(sim, &story, assessment);
+        harms.add_outcomes(sim, story);
+        for assessment in assessments {
+            harms.add_property(sim, story, assessment);
         }
-        harms.add_service(sim, &story);
+        harms.add_service(sim, story);
         harms
     }
 

@@ -2,7 +2,7 @@
 //!
 //! Say the primary is cut off, and 8 acknowledged writes are lost. A [`Study`] repeats that run with each safeguard
 //! switched, in each other mode (`changes`), with rival patterns (`rivals`), and with the cut at other moments (`moments`).
-//! Where the harms differ, it repeats both runs with other seeds from the first fault on, and measures their price without
+//! Where the harms differ, it [repeats](Repeats) both runs with other seeds from the first fault on, and measures their price without
 //! faults. A difference that holds makes a row of the [`Table`], and the most telling row is its [`Offer`]: with
 //! `mode=semi-sync` no write is lost, but a request takes 20 ms longer.
 //!
@@ -12,7 +12,7 @@ mod changes;
 mod difference;
 mod moments;
 mod offer;
-mod point;
+mod repeats;
 mod rivals;
 mod table;
 #[cfg(test)]
@@ -20,7 +20,7 @@ mod tests;
 
 use std::collections::VecDeque;
 
-use kernel::ids::{NodeId, Seed};
+use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use observer::harms::{Gravity, Harms};
 use run::Sim;
@@ -32,6 +32,7 @@ use scenario::sandbox::Mode;
 pub use changes::{Change, ChangeKind};
 use difference::Difference;
 pub use offer::{Advice, Offer};
+pub use repeats::{Counts, Ended, Repeats, SEEDS, seeded};
 pub use rivals::rivals_of;
 pub use table::{Cell, Row, Table};
 
@@ -39,8 +40,6 @@ pub use table::{Cell, Row, Table};
 const EXPOSURE: Duration = Duration::secs(4);
 /// Designs have real timeouts, and promises such as “within 10s”.
 const DESIGN_EXPOSURE: Duration = Duration::secs(15);
-/// The run's own seed is one of them.
-pub const SEEDS: usize = 5;
 /// The most records of one run: about half an hour of a live run.
 const RUN_RECORDS_MAX: u32 = 1_000_000;
 /// No further change is tried after this many records, which take some seconds in a browser.
@@ -93,11 +92,6 @@ impl Trial {
     }
 }
 
-/// One of the [`SEEDS`] of a run.
-pub fn seed(scenario: &Scenario, index: usize) -> Seed {
-    Seed(scenario.setup.seed.0.wrapping_add(index as u64))
-}
-
 /// The run that a study is about: without branches and notes, and up to the time at which its harms are counted.
 pub fn subject(scenario: &Scenario) -> Scenario {
     let last = scenario.setup.actions.last();
@@ -133,11 +127,11 @@ impl Study {
             records: 0,
         };
 
-        let mut own = Trial::new(study.own.change.clone());
-        let fork = study.before_fault(&own.change)?;
-        let first = (Harms::of(&own.change.scenario, &*study.run), study.run.fork());
-        study.under_all_seeds(&mut own, &*fork, first)?;
-        study.own = own;
+        let own = study.own.change.clone();
+        let repeats = study.repeats(&own)?;
+        let counts = Counts::at_end(&own.scenario, &*study.run);
+        let first = Ended { sim: study.run.fork(), counts };
+        study.own = study.under_all_seeds(&own, &repeats, first)?;
         Ok(study)
     }
 
@@ -172,11 +166,8 @@ impl Study {
     }
 
     fn try_change(&mut self, change: Change) {
-        let mut trial = Trial::new(change);
-        if self.measure(&mut trial).is_err() {
-            trial.obstacle = Some(Obstacle::Failure);
-            trial.seeds.clear();
-        }
+        let failed = || Trial { obstacle: Some(Obstacle::Failure), ..Trial::new(change.clone()) };
+        let mut trial = self.measure(&change).unwrap_or_else(|_| failed());
         trial.differences = difference::lasting(&self.own.seeds, &trial.seeds);
         if !trial.change.kind.is_moment() || !trial.differences.is_empty() {
             self.tried.push(trial);
@@ -184,28 +175,27 @@ impl Study {
     }
 
     fn try_moment(&mut self, change: Change) {
-        let fork = self.before_fault(&change);
-        let Ok((harms, _)) = fork.and_then(|fork| self.finish(&change, fork)) else { return };
+        let first = self.repeats(&change).and_then(|repeats| self.end(&change, &repeats, 0));
+        let Ok(Ended { counts: Counts { harms, .. }, .. }) = first else { return };
         let worst = self.worst_moment.as_ref().map_or(&self.own.seeds[0], |(_, worst)| worst);
         if difference::between(worst, &harms).first().is_some_and(|gravest| gravest.is_worse) {
             self.worst_moment = Some((change, harms));
         }
     }
 
-    fn measure(&mut self, trial: &mut Trial) -> Result<(), String> {
-        let fork = self.before_fault(&trial.change)?;
-        let first = self.finish(&trial.change, fork.fork())?;
+    fn measure(&mut self, change: &Change) -> Result<Trial, String> {
+        let repeats = self.repeats(change)?;
+        let (trial, first) = (Trial::new(change.clone()), self.end(change, &repeats, 0)?);
         // A rival is a row even if it does the same.
-        if !trial.is_rival() && !trial.change.kind.is_moment() {
-            if self.misses(&*fork)? {
-                trial.obstacle = Some(Obstacle::OtherLeader);
-                return Ok(());
+        if !trial.is_rival() && !change.kind.is_moment() {
+            if self.misses(&*repeats.begin(0)?)? {
+                return Ok(Trial { obstacle: Some(Obstacle::OtherLeader), ..trial });
             }
-            if difference::between(&self.own.seeds[0], &first.0).is_empty() {
-                return Ok(());
+            if difference::between(&self.own.seeds[0], &first.counts.harms).is_empty() {
+                return Ok(trial);
             }
         }
-        self.under_all_seeds(trial, &*fork, first)
+        self.under_all_seeds(change, &repeats, first)
     }
 
     /// Whether a change has made another node the leader, so that a cut of the same node would be another fault.
@@ -224,38 +214,34 @@ impl Study {
         Ok(struck.into_iter().any(|node| leads(&*own, node) != leads(changed, node)))
     }
 
-    /// The changed run just before its first fault, or before the one that has moved. Other seeds take over from there, so
-    /// that the fault strikes the same state.
-    fn before_fault(&mut self, change: &Change) -> Result<Box<dyn Sim>, String> {
+    /// The changed run, whose other seeds take over just before its first fault, or before the one that has moved.
+    fn repeats<'a>(&mut self, change: &'a Change) -> Result<Repeats<'a>, String> {
         let faults = &self.faults;
         let ChangeKind::Moment(moment) = change.kind else {
             let mut sim = start(&change.scenario)?;
             sim.seek(faults.first().map_or(Time::ZERO, |fault| fault.from() - Duration(1)))?;
             self.records += u64::from(sim.position());
-            return Ok(sim);
+            return Ok(Repeats::after(&change.scenario, sim));
         };
 
         let mut sim = self.run.fork();
         sim.seek(faults.last().map_or(moment, |fault| fault.from().min(moment)) - Duration(1))?;
         sim.set_actions(change.scenario.setup.actions.clone())?;
         sim.seek(moment - Duration(1))?;
-        Ok(sim)
+        Ok(Repeats::after(&change.scenario, sim))
     }
 
     /// `first` is the finished run with the scenario's own seed.
     fn under_all_seeds(
         &mut self,
-        trial: &mut Trial,
-        fork: &dyn Sim,
-        first: (Harms, Box<dyn Sim>),
-    ) -> Result<(), String> {
-        let change = &trial.change;
-        let mut first = Some(first);
+        change: &Change,
+        repeats: &Repeats,
+        first: Ended,
+    ) -> Result<Trial, String> {
+        let (mut trial, mut first) = (Trial::new(change.clone()), Some(first));
         for index in 0..SEEDS {
-            let seed = seed(&change.scenario, index);
-            let seeded = || if index == 0 { fork.fork() } else { fork.fork_with_seed(seed) };
-            let (mut harms, ended) =
-                first.take().map_or_else(|| self.finish(change, seeded()), Ok)?;
+            let ended = first.take().map_or_else(|| self.end(change, repeats, index), Ok)?;
+            let mut harms = ended.counts.harms;
             match change.kind {
                 // Without faults, this is the run as it is.
                 ChangeKind::Moment(_) => {
@@ -263,30 +249,29 @@ impl Study {
                     harms.readings.extend(own.filter(|own| own.gravity == Gravity::Price).cloned());
                 }
                 _ => {
-                    let healthy = self.without_faults(&*ended, seeded())?;
+                    let healthy = self.without_faults(&*ended.sim, repeats.begin(index)?)?;
                     harms.add_price(&*healthy, change.kind.client_round_trip());
                     if index == 0 {
-                        trial.healthy = Harms::of(&change.scenario, &*healthy);
+                        trial.healthy = Counts::at_end(&change.scenario, &*healthy).harms;
                     }
                 }
             }
             trial.seeds.push(harms);
         }
-        Ok(())
+        Ok(trial)
     }
 
-    /// Runs a fork to its end.
-    fn finish(
-        &mut self,
-        change: &Change,
-        mut sim: Box<dyn Sim>,
-    ) -> Result<(Harms, Box<dyn Sim>), String> {
-        self.advance(&mut *sim, change.scenario.until)?;
-        let mut harms = Harms::of(&change.scenario, &*sim);
+    /// Runs one of the repeats of a change, at the cost of the budget.
+    fn end(&mut self, change: &Change, repeats: &Repeats, index: usize) -> Result<Ended, String> {
+        let ended = repeats.end(index);
+        let records = ended.as_ref().map_or(RUN_RECORDS_MAX, |ended| ended.sim.position());
+        self.records += u64::from(records.saturating_sub(repeats.shared_records()));
+
+        let mut ended = ended?;
         if matches!(change.kind, ChangeKind::Rival { .. }) {
-            rivals::translate(&mut harms, &self.own.seeds[0]);
+            rivals::translate(&mut ended.counts.harms, &self.own.seeds[0]);
         }
-        Ok((harms, sim))
+        Ok(ended)
     }
 
     fn without_faults(
@@ -294,22 +279,16 @@ impl Study {
         ended: &dyn Sim,
         mut fork: Box<dyn Sim>,
     ) -> Result<Box<dyn Sim>, String> {
-        let faults = injected::injected(ended);
+        let (faults, before) = (injected::injected(ended), fork.position());
         fork.set_actions(injected::actions_without(ended, &Vec::from_iter(&faults)))?;
-        self.advance(&mut *fork, ended.now())?;
-        Ok(fork)
-    }
-
-    fn advance(&mut self, sim: &mut dyn Sim, until: Time) -> Result<(), String> {
-        let before = sim.position();
-        let result = sim.seek(until);
-        self.records += u64::from(sim.position().saturating_sub(before));
-        result
+        let result = fork.seek(ended.now());
+        self.records += u64::from(fork.position().saturating_sub(before));
+        result.map(|()| fork)
     }
 }
 
 fn start(scenario: &Scenario) -> Result<Box<dyn Sim>, String> {
-    let mut sim = scenario.start()?;
+    let mut sim = repeats::start(scenario)?;
     sim.limit(RUN_RECORDS_MAX);
     Ok(sim)
 }

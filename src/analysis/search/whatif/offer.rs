@@ -9,8 +9,8 @@ use kernel::time::Duration;
 use observer::harms::{Gravity, Metric, Reading};
 use serde::{Deserialize, Serialize};
 
-use super::difference::Difference;
-use super::{ChangeKind, Trial};
+use super::difference::{self, Difference};
+use super::{ChangeKind, Counts, Repeats, Trial};
 
 /// A longer sentence leaves out what a harmful change gains. The page has room for this many characters.
 const SENTENCE_MAX: usize = 130;
@@ -106,13 +106,24 @@ pub(super) fn best(own: &Trial, rows: &[&Trial]) -> Option<Offer> {
         _ if subject.is_worse || matches!(rank.point, Point::Relief(_)) => Advice::Try,
         _ => Advice::Fix,
     };
-    let [before, after] = [own, rows[row]].map(|trial| super::point::of(&trial.change.scenario));
+    let [before, after] = [own, rows[row]].map(|trial| {
+        let run = &trial.change.scenario;
+        Repeats::whole(run).watch(0, is_complete).map_or(run.until, |(_, moment)| moment)
+    });
     Some(Offer {
         row,
         advice,
         sentence: sentence(own, rows[row], subject),
         point: before.max(after).0,
     })
+}
+
+/// Counts have to be equal, since the offer quotes them. Delays grow a little by chance.
+fn is_complete(early: &Counts, end: &Counts) -> bool {
+    let own = |metric| early.harms.get(metric).map_or(0, |reading| reading.value);
+    let mut counts = end.harms.readings.iter().filter(|reading| reading.gravity < Gravity::Delay);
+    counts.all(|reading| own(reading.metric) == reading.value)
+        && difference::between(&early.harms, &end.harms).is_empty()
 }
 
 /// What a trial teaches, with the difference that shows it.

@@ -7,17 +7,12 @@ use std::sync::Arc;
 
 use kernel::prose;
 use kernel::time::{Duration, Time};
-use observer::story::final_results;
-use observer::{Kind, Story, Summary, Tone};
+use observer::{Kind, Summary, Tone};
 use pattern::statistics::Histogram;
-use run::assessment::ongoing_results;
 use scenario::Scenario;
 use scenario::pins::same_setup;
-use search::whatif::{SEEDS, seed};
+use search::whatif::{Counts, Ended, Repeats, SEEDS, seeded};
 use serde::{Deserialize, Serialize};
-
-/// After the last action, the times at which a run is asked whether its harm is complete.
-const LOOKS: [Duration; 3] = [Duration::secs(1), Duration::secs(3), Duration::secs(6)];
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Cell {
@@ -100,12 +95,6 @@ impl Cell {
         }
     }
 
-    pub(super) fn seeded(&self, index: usize) -> Option<Scenario> {
-        let mut run = self.run.as_ref().ok()?.alone();
-        run.setup.seed = seed(&run, index);
-        Some(run)
-    }
-
     /// The outcome that stands for all, with the index of its seed.
     pub fn shown(&self) -> Option<(usize, &Outcome)> {
         let outcomes = self.outcomes.iter().map(|outcome| outcome.as_ref()?.as_ref().ok());
@@ -120,7 +109,7 @@ impl Cell {
     /// That run, and the moment of its harm.
     pub fn shown_run(&self) -> Option<(Scenario, Time)> {
         let (index, outcome) = self.shown()?;
-        Some((self.seeded(index)?, Time(outcome.moment)))
+        Some((seeded(self.run.as_ref().ok()?, index), Time(outcome.moment)))
     }
 
     /// What it says, unless some runs are still to be made.
@@ -182,27 +171,14 @@ impl Cell {
 }
 
 impl Outcome {
-    pub(super) fn of(scenario: &Scenario) -> Result<Outcome, String> {
-        let mut sim = scenario.start()?;
-        sim.keep_window();
-        sim.refusal(scenario.until).map_or(Ok(()), Err)?;
-
-        // Just before the last action, which is usually a repair, the picture still shows the fault.
-        let last = scenario.setup.actions.last().map(|timed| timed.at);
-        let times = last
-            .into_iter()
-            .flat_map(|at| [at - Duration(1_000)].into_iter().chain(LOOKS.map(|after| at + after)));
-        let mut looks = Vec::new();
-        for at in times.filter(|at| *at < scenario.until) {
-            sim.seek(at)?;
-            looks.push((at, Story::of(&*sim, &ongoing_results(&*sim), None).tally(&*sim)));
-        }
-        sim.seek(scenario.until)?;
-
-        let results = final_results(scenario, &*sim);
-        let tally = Story::of(&*sim, &results, None).tally(&*sim);
-        let is_complete = |early: &Summary| (early.kind, early.size) == (tally.kind, tally.size);
-        let moment = looks.iter().find(|(_, early)| is_complete(early));
+    /// That of a cell's run under the seed with this index.
+    pub(super) fn of(scenario: &Scenario, index: usize) -> Result<Outcome, String> {
+        let has_same_lead = |early: &Counts, end: &Counts| {
+            (early.tally.kind, early.tally.size) == (end.tally.kind, end.tally.size)
+        };
+        let (Ended { sim, counts }, moment) =
+            Repeats::whole(scenario).watch(index, has_same_lead)?;
+        let Counts { results, tally, .. } = counts;
 
         let lines = crate::restate::lines(scenario);
         let (mut promises, mut broken) = (Vec::new(), Vec::new());
@@ -219,12 +195,7 @@ impl Outcome {
         for load in sim.statistics().iter().filter(|part| part.kind == "load") {
             latency.merge(&load.latency);
         }
-        Ok(Outcome {
-            moment: moment.map_or(scenario.until, |(at, _)| *at).0,
-            p99: latency.quantile(990).map(|p99| p99.0),
-            tally,
-            promises,
-            broken,
-        })
+        let p99 = latency.quantile(990).map(|p99| p99.0);
+        Ok(Outcome { moment: moment.0, p99, tally, promises, broken })
     }
 }

@@ -1,6 +1,6 @@
 //! The table of a design's [proposal](scenario::proposal): each question under each option, and each option without faults.
 //!
-//! A cell is run with five seeds, and shows one of those runs: see `cell`. Short runs go first, so a question that lasts
+//! A cell is [repeated](search::whatif::Repeats) with five seeds, and shows one of those runs: see `cell`. Short runs go first, so a question that lasts
 //! half an hour holds up no other.
 
 mod cell;
@@ -227,22 +227,19 @@ fn faultless(design: &Scenario, document: &Scenario) -> Scenario {
 }
 
 impl Work for DecisionTable {
-    type Order = ();
+    /// The index of the seed.
+    type Order = usize;
     /// A run that is too large costs its cell the result, and not the reader the table.
     type Outcome = Result<Outcome, String>;
     type Error = Infallible;
 
-    fn next(&mut self) -> Option<Trial<()>> {
+    fn next(&mut self) -> Option<Trial<usize>> {
         let id = self.waiting.pop()?;
-        Some(Trial {
-            id,
-            order: (),
-            scenario: Arc::new(self.cells[id / SEEDS].seeded(id % SEEDS)?),
-        })
+        Some(Trial { id, order: id % SEEDS, scenario: self.cells[id / SEEDS].run.clone().ok()? })
     }
 
-    fn perform((): &(), scenario: &Scenario) -> Result<Self::Outcome, Infallible> {
-        Ok(Outcome::of(scenario))
+    fn perform(seed: &usize, scenario: &Scenario) -> Result<Self::Outcome, Infallible> {
+        Ok(Outcome::of(scenario, *seed))
     }
 
     fn accept(&mut self, id: usize, outcome: Self::Outcome) -> Result<(), Infallible> {

@@ -98,7 +98,7 @@ fn a_cell_opens_the_run_that_it_tells_of() {
 
     let Opened { document, trial, at } = table.opened(1, &table.document).unwrap();
     let run = document.branch(trial).unwrap();
-    let early = Outcome::of(&Scenario { until: at, ..run.clone() }).unwrap();
+    let early = Outcome::of(&Scenario { until: at, ..run.clone() }, 0).unwrap();
     assert!(at < run.until && words.text.starts_with(&early.tally.size.to_string()), "{early:?}");
 }
 

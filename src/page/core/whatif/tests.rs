@@ -18,6 +18,7 @@ use crate::workers::task::Task;
 use kernel::time::Time;
 use observer::harms::{Gravity, Harms, Metric, Reading};
 use scenario::Scenario;
+use search::whatif::Counts;
 use std::rc::Rc;
 
 fn tell(model: &mut Model, command: WhatIfCommand) -> Vec<Effect> {
@@ -74,7 +75,7 @@ fn follow_in(model: &mut Model, table: &Table) -> Option<String> {
     let row = &table.rows[table.offer.as_ref()?.row];
     let session = &model.panes.active().session;
     assert_eq!(session.now(), point(table, row), "{sentence} {:?}", &*model.notices);
-    let readings = Harms::of(session.scenario(), session.run()).readings;
+    let readings = tally(model).readings;
     let is_said =
         |reading: &Reading| sentence.to_lowercase().contains(&reading.clause.to_lowercase());
     // A rival has its own ids for properties.
@@ -84,7 +85,7 @@ fn follow_in(model: &mut Model, table: &Table) -> Option<String> {
 
     let mut whole = session.run().fork();
     whole.seek(Time(row.until)).unwrap();
-    let readings = Harms::of(session.scenario(), &*whole).readings;
+    let readings = Counts::at_end(session.scenario(), &*whole).harms.readings;
     // All broken properties share one cell.
     let is_broken =
         |reading: &&Reading| matches!(reading.metric, Metric::Property(_)) && reading.value > 0;
@@ -100,7 +101,7 @@ fn follow_in(model: &mut Model, table: &Table) -> Option<String> {
 
 fn tally(model: &Model) -> Harms {
     let session = &model.panes.active().session;
-    Harms::of(session.scenario(), session.run())
+    Counts::at_end(session.scenario(), session.run()).harms
 }
 
 /// Whether one run has half as much again of a harm that users can count, or alone breaks the property that is the harm.

@@ -47,8 +47,11 @@ impl Teller<'_> {
                 Vec::from_iter(call.children().filter(|span| span.attempt() == Some(index)));
             let is_abandoned = self.has_crashed(caller, attempt.end);
             let is_silent = is_abandoned || attempt.error.is_none_or(Reason::is_timeout);
-            let is_late =
-                served.first().is_some_and(|first| first.start > attempt.end && !is_abandoned);
+            let is_late = served.first().is_some_and(|first| {
+                let is_held =
+                    is_struck && index == 0 && first.start.since(attempt.start) >= NOTABLE;
+                is_held || first.start > attempt.end && !is_abandoned
+            });
             let is_lost = served.is_empty() && is_silent && until.since(attempt.start) > NOTABLE;
 
             let (again, hue) = match index {

@@ -63,10 +63,11 @@ impl Teller<'_> {
         self.work(span);
 
         let has_crashed = |at| self.has_crashed(span.node, at);
-        let mut struck = trace
-            .marks
-            .iter()
-            .filter(|mark| mark.effect == Effect::Struck && mark.node == span.node);
+        // The fault of a call that it makes at once has that call's span.
+        let strikes_ack = |mark: &Mark| {
+            mark.effect == Effect::Struck
+                && (mark.node, mark.at, mark.span) == (span.node, span.start, None)
+        };
         let next = trace.refs().skip(span.index + 1).find(is_alike).filter(is_repeat);
         let next = next.map_or(Time::NEVER, |next| next.start);
         let is_acknowledged = trace.marks.iter().any(|mark| (span.end..next).contains(&mark.at)
@@ -78,7 +79,7 @@ impl Teller<'_> {
                 self.push(span.end, RESPONSE, [span.node, sender], error(reason), Hue::Bad);
             }
             _ if span.end == Time::NEVER || is_acknowledged => {}
-            _ if struck.any(|mark| mark.at == span.start) => {
+            _ if trace.marks.iter().any(strikes_ack) => {
                 self.push(
                     span.end,
                     Shape::Response { is_lost: true },

@@ -28,6 +28,7 @@ use page_core::storage::{convert, file};
 use page_core::tables::command::TablesCommand;
 use page_core::update::{settle, update};
 use page_core::whatif::command::WhatIfCommand;
+use page_core::workers::messages::Response;
 use page_core::workers::pool::{Job, WorkerEvent};
 use web_sys::Element;
 
@@ -227,17 +228,21 @@ impl App {
                     Job::Reruns => Command::Reruns(RerunsCommand::Workers(event)),
                     Job::WhatIf => Command::WhatIf(WhatIfCommand::Workers(event)),
                     Job::Charts => Command::Charts(ChartsCommand::Workers(event)),
-                    Job::Why
-                    | Job::Fixes
-                    | Job::Faults
-                    | Job::Capacity
-                    | Job::Decision
-                    | Job::Dangers => Command::Review(ReviewCommand::Workers(job, event)),
+                    _ => Command::Review(ReviewCommand::Workers(job, event)),
                 };
-                let web_workers = WebWorkers::start(most, self.send.run.reform(command));
+                let report = self.send.run.reform(command);
+                let web_workers = WebWorkers::start(most, &mut self.services.spares, report);
                 let started = WorkerEvent::Started(web_workers.ids());
                 self.services.web_workers.push((job, web_workers));
-                return self.run(command(started));
+
+                let mut has_changed = self.run(command(started));
+                // Spare workers get their requests before the page is rendered.
+                while let Some(id) =
+                    self.services.workers_of(job).and_then(|it| it.unannounced.pop())
+                {
+                    has_changed |= self.run(command(WorkerEvent::Responded(id, Response::Ready)));
+                }
+                return has_changed;
             }
             Effect::AskWorker(job, worker, request) => {
                 let web_workers = self.services.workers_of(job);
@@ -247,7 +252,13 @@ impl App {
                 let web_workers = self.services.workers_of(job);
                 web_workers.into_iter().for_each(|it| it.dismiss(worker));
             }
-            Effect::DismissWorkers(job) => self.services.dismiss_workers(job),
+            Effect::DismissWorkers(job) => {
+                self.services.dismiss_workers(job);
+                // Work on a design is a series of short jobs.
+                if job.is_of_design() && self.services.web_workers.is_empty() {
+                    self.services.spares.fill();
+                }
+            }
             Effect::PictureNextCard => {
                 let Some((cards, width)) = self.chunks.tools.and_then(|it| (it.cards_in_sight)())
                 else {

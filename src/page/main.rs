@@ -23,6 +23,7 @@
 //! - **Workers run the page's own binary.** A second one, compiled for speed, would download every pattern again, and
 //!   shared-memory threads need headers that many static hosts cannot send. Workers get seeds in small slices, and are
 //!   terminated to stop them. Those of a review have no watchdog, and their work never falls back to the main thread.
+//!   After such a job, a few fresh ones stand by for the next.
 //! - **A standalone file is the same page with another host** (`src/render/export/html`). Its loader answers `fetch` from
 //!   packed copies of the page's files, so chunks, workers and saving the next file work as on a server. Its scenario
 //!   is a link, with that format's digests and promises.

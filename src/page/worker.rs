@@ -4,7 +4,7 @@
 //! receives nothing while it works, so it can only be stopped by ending it.
 
 use crate::dom::workers::tasks::{self, Tasks};
-use crate::dom::workers::web_workers::text_of;
+use crate::dom::workers::thread::text_of;
 use page_core::workers::messages::{Reply, Response};
 use std::cell::Cell;
 use wasm_bindgen::closure::Closure;

@@ -152,9 +152,11 @@ test("keys change the traffic, and the slider has the capacity", async ({ page }
 
 test("a long review can be stopped, and the search is still there", async ({ page }) => {
   await review(page, SOUND.replace("every 200ms", "open 1000/s").replace("until 3s", "until 1s"));
+  await expect.poll(() => page.workers().length).toBeGreaterThan(0);
+  const busy = page.workers();
   await table(page).getByRole("button", { name: "Stop" }).click();
   await expect(table(page)).toHaveAttribute("data-status", "stopped");
-  await expect.poll(() => page.workers().length).toBe(0);
+  await expect.poll(() => page.workers().filter((worker) => busy.includes(worker)).length).toBe(0);
   await expect(table(page).getByRole("button", { name: "Continue" })).toBeFocused();
   await choose(page, "More", "Capacity and search");
   await expect(page.getByRole("button", { name: "Search" })).toBeVisible();

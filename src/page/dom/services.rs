@@ -4,6 +4,7 @@ use crate::dom::browser::Listener;
 use crate::dom::files::Files;
 use crate::dom::focus::FocusKeeper;
 use crate::dom::table::VisibilityObserver;
+use crate::dom::workers::thread::Spares;
 use crate::dom::workers::web_workers::WebWorkers;
 use page_core::effect::Effect;
 use page_core::workers::pool::Job;
@@ -31,6 +32,7 @@ pub struct Services {
     pub has_saved: bool,
     /// The workers of each [`Job`].
     pub web_workers: Vec<(Job, WebWorkers)>,
+    pub spares: Spares,
 }
 
 impl Services {

@@ -28,3 +28,9 @@ pub enum Job {
     /// The faults at each step of its requests.
     Dangers,
 }
+
+impl Job {
+    pub fn is_of_design(self) -> bool {
+        !matches!(self, Job::Search | Job::Tables | Job::Reruns | Job::WhatIf | Job::Charts)
+    }
+}

@@ -1,4 +1,5 @@
 //! The workers of a search.
 
 pub mod tasks;
+pub mod thread;
 pub mod web_workers;

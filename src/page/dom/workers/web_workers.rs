@@ -4,18 +4,14 @@
 //! The workers stop when this is dropped, even during a request. [`page_core::search`] decides
 //! which worker gets which request, and which has stopped answering.
 
-use crate::dom::browser;
-use crate::dom::browser::Listener;
 use crate::dom::workers::tasks;
+use crate::dom::workers::thread::{Spares, Thread, processors};
 use gloo_timers::callback::{Interval, Timeout};
 use gloo_timers::future::TimeoutFuture;
-use js_sys::{Object, Reflect};
-use page_core::workers::messages::{Reply, Request, Response, decode, encode};
+use page_core::workers::messages::{Request, Response};
 use page_core::workers::pool::{PAGE, WorkerEvent};
 use std::rc::{Rc, Weak};
-use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::spawn_local;
-use web_sys::{Event, Worker};
 use yew::Callback;
 
 /// The maximum number of workers, whatever the number of processors.
@@ -30,27 +26,34 @@ const TICK_MS: u32 = 1_000;
 /// The workers of a search.
 pub struct WebWorkers {
     workers: Vec<(u32, WorkerHost)>,
+    /// Those that were ready before they got this job, which does not know that yet.
+    pub unannounced: Vec<u32>,
     report: Callback<WorkerEvent>,
     _ticking: Interval,
 }
 
 /// Where a worker runs.
 enum WorkerHost {
-    /// In a web worker, with the listener for its answers.
-    Worker(Worker, #[expect(dead_code, reason = "owned, not used")] [Listener; 2]),
+    Worker(Thread),
     /// On the page itself. Dropping the `Rc` cancels the request.
     Page(Option<Rc<()>>),
 }
 
 impl WebWorkers {
-    /// Starts one worker for each processor, but at most `most`.
-    pub fn start(most: usize, report: Callback<WorkerEvent>) -> WebWorkers {
-        let processors = browser::window().map_or(1.0, |it| it.navigator().hardware_concurrency());
-        let count = (processors as usize).min(WORKERS_MAX).min(most).max(1);
+    /// Takes or starts one worker for each processor, but at most `most`.
+    pub fn start(most: usize, spares: &mut Spares, report: Callback<WorkerEvent>) -> WebWorkers {
+        let (mut workers, mut unannounced) = (Vec::new(), Vec::new());
+        for id in (0..).take(processors().min(WORKERS_MAX).min(most).max(1)) {
+            let spare = spares.take().inspect(|_| unannounced.push(id));
+            let Some(mut thread) = spare.or_else(Thread::start) else { continue };
+            thread.report_as(id, &report);
+            workers.push((id, WorkerHost::Worker(thread)));
+        }
+
         let tick = report.clone();
-        let worker = |id| Some((id, worker(id, &report)?));
         let mut web_workers = WebWorkers {
-            workers: (0..).take(count).filter_map(worker).collect(),
+            workers,
+            unannounced,
             _ticking: Interval::new(TICK_MS, move || tick.emit(WorkerEvent::Tick)),
             report,
         };
@@ -67,10 +70,7 @@ impl WebWorkers {
     pub fn ask(&mut self, id: u32, request: Request) {
         let report = self.report.clone();
         match self.workers.iter_mut().find(|it| it.0 == id) {
-            Some((_, WorkerHost::Worker(worker, _))) => {
-                // This cannot fail for texts.
-                let _ = worker.post_message(&encode(&request).into());
-            }
+            Some((_, WorkerHost::Worker(thread))) => thread.ask(&request),
             Some((_, WorkerHost::Page(wanted))) => {
                 let wanted = wanted.insert(Rc::new(()));
                 spawn_local(work(request, Rc::downgrade(wanted), report));
@@ -97,14 +97,6 @@ impl WebWorkers {
     }
 }
 
-impl Drop for WorkerHost {
-    fn drop(&mut self) {
-        if let WorkerHost::Worker(worker, _) = self {
-            worker.terminate();
-        }
-    }
-}
-
 /// Carries out a request in portions whenever the browser has time, until it is done or cancelled.
 async fn work(request: Request, wanted: Weak<()>, report: Callback<WorkerEvent>) {
     let say = |response| report.emit(WorkerEvent::Responded(PAGE, response));
@@ -117,44 +109,4 @@ async fn work(request: Request, wanted: Weak<()>, report: Callback<WorkerEvent>)
         let Some(response) = wanted.upgrade().and_then(|_| answers.next()) else { return };
         say(response);
     }
-}
-
-#[wasm_bindgen]
-extern "C" {
-    /// The address of the page's own module.
-    #[wasm_bindgen(thread_local_v2, js_namespace = ["import", "meta"], js_name = url)]
-    static MODULE_URL: JsValue;
-
-    /// The compiled chunks that the page has loaded, by file name.
-    #[wasm_bindgen(thread_local_v2, js_namespace = ["import", "meta"], js_name = parts)]
-    static PARTS: JsValue;
-}
-
-/// Starts a web worker with the page's own program; `None` if the browser refuses.
-fn worker(id: u32, report: &Callback<WorkerEvent>) -> Option<WorkerHost> {
-    let worker = Worker::new("static/worker.js").ok()?;
-    let (on_message, on_error) = (report.clone(), report.clone());
-    let listeners = [
-        Listener::on(&worker, "message", move |event| {
-            on_message.emit(match text_of(&event).and_then(|message| decode(&message)) {
-                Some(Reply::Response(response)) => WorkerEvent::Responded(id, response),
-                Some(Reply::Panicked(reason)) => WorkerEvent::Panicked(id, reason),
-                None => WorkerEvent::Failed(id),
-            });
-        }),
-        Listener::on(&worker, "error", move |_| on_error.emit(WorkerEvent::Failed(id))),
-    ];
-    let host = WorkerHost::Worker(worker.clone(), listeners);
-    let program = Object::new();
-    let put = |key: &str, value: &JsValue| Reflect::set(&program, &key.into(), value);
-    MODULE_URL.with(|url| put("js", url)).ok()?;
-    put("module", &wasm_bindgen::module()).ok()?;
-    PARTS.with(|parts| put("parts", parts)).ok()?;
-    worker.post_message(&program).ok()?;
-    Some(host)
-}
-
-/// The text in a message event.
-pub fn text_of(event: &Event) -> Option<String> {
-    Reflect::get(event, &"data".into()).ok()?.as_string()
 }

@@ -23,6 +23,8 @@ pub(super) struct Books {
     /// For each account and client, the last transfer that was written.
     written: VecMap<(NodeId, NodeId), u32>,
     lost: Option<LostUpdate>,
+    /// The last wrong total. A second lost update can happen to make up for it.
+    wrong_total: Option<i64>,
     /// The last client that had to wait for a lock, and the account.
     waited: Option<(NodeId, NodeId)>,
 }
@@ -41,8 +43,10 @@ struct LostUpdate {
 }
 
 impl Illustrator<Strong> for Books {
-    fn observe(&mut self, _: &Strong, cluster: &Cluster, step: &Step<Strong>) {
+    fn observe(&mut self, params: &Strong, cluster: &Cluster, step: &Step<Strong>) {
         self.observe_transfer(cluster, step);
+        let money = Money::of(params, cluster);
+        self.wrong_total = money.is_wrong().then_some(money.total).or(self.wrong_total);
         let Some(Node::Account(account)) = cluster.node(step.node) else { return };
         for Lock { tid, client } in account.waiting.iter() {
             self.waited = Some((*client, step.node));
@@ -59,12 +63,19 @@ impl Illustrator<Strong> for Books {
                 Chip::new(text, Hue::Violation, Fill::Outline)
             }
             _ if has_deadlock(params, cluster) => marked("deadlock", Hue::Violation),
+            _ if let Some(wrong) = self.wrong_total => {
+                Chip::new(format!("was {wrong}"), Hue::Violation, Fill::Outline)
+            }
             0 => plain(""),
             moving => {
                 Chip::new(format!("{moving:+} in transit|{moving:+}"), Hue::Trying, Fill::Dashed)
             }
         };
-        let hue = if money.is_wrong() { Hue::Violation } else { Hue::Good };
+        let hue = match self.wrong_total {
+            _ if money.is_wrong() => Hue::Violation,
+            Some(_) => Hue::Quiet,
+            None => Hue::Good,
+        };
         let total = Row::new(0, None, "total", vec![marked(money.total.to_string(), hue), remark]);
 
         let rows = collect(accounts(params).map(|id| self.row(params, cluster, id, money)));
@@ -173,6 +184,8 @@ impl Books {
             "Deadlock: each client holds a lock that another one is waiting for".into()
         } else if let Some(caption) = why_waiting(params, cluster) {
             caption
+        } else if let Some(wrong) = self.wrong_total {
+            format!("The total was {wrong}, and is {total} again only by chance")
         } else if total != stored {
             format!(
                 "The balances add up to {stored}, and to {total} once the open transfers are written"

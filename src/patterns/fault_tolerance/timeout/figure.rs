@@ -215,8 +215,14 @@ impl Deadlines {
             } else {
                 Duration(params.patience.0 / 2)
             };
-            let lingers = |end: Time| now < end.max(self.shown_since) + linger;
-            trace.ended().is_none_or(lingers).then_some(interest)
+            // Wasted work is the point of this figure, so only more of it takes its place soon.
+            let is_recent = |end: Time| now < end + params.patience * 10;
+            match trace.ended() {
+                Some(end) if now >= end.max(self.shown_since) + linger => {
+                    (interest > Interest::Slow && is_recent(end)).then_some(Interest::Slow)
+                }
+                _ => Some(interest),
+            }
         });
         for trace in self.traces.iter().filter(|trace| trace.ended().is_none_or(|end| end == now)) {
             if Some(trace.interest(now)) > best {

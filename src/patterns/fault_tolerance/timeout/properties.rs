@@ -62,7 +62,8 @@ fn nothing_too_late(params: &Timeout, _: &mut Audit, cluster: &Cluster, id: Node
     let late = begun(cluster, id).filter(|request| request.spent > params.patience);
     cluster.violation_if(late, |request| {
         let [name, user] = [id, request.user].map(|id| cluster.name(id));
-        let [spent, patience] = [request.spent, params.patience].map(exact_duration);
+        let whole_millis = Duration::millis(request.spent.0 / 1_000);
+        let [spent, patience] = [whole_millis, params.patience].map(exact_duration);
         format!("{name} starts on a request that is at least {spent} old; {user} gave up after {patience}")
     })
 }

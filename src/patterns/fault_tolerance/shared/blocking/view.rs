@@ -37,10 +37,12 @@ fn show_service(service: &Service, view: &mut NodeView) {
     if service.is_slow {
         view.badge("hangs", "hangs: every request takes its slow service time");
     }
-    // Of several pools, the one with the fewest free threads tells most.
-    let free = |pool: &&Pool<Job>| usize::from(pool.size()) - pool.busy().count();
-    if let Some(fullest) = service.pools.iter().min_by_key(free) {
-        common::facts::pool(view, fullest);
+    match &service.pools[..] {
+        [pool] => common::facts::pool(view, pool),
+        pools => {
+            let full = pools.iter().filter(|pool| pool.is_exhausted()).count();
+            common::fact!(view, "{full} of {} pools full", pools.len());
+        }
     }
     if let Some(breaker) = &service.breaker {
         view.field("circuit", breaker.last_state().in_words());

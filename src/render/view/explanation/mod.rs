@@ -68,7 +68,7 @@ pub enum Kind {
     Protocol,
 }
 
-/// Where the number of an event belongs.
+/// Where the number of an event belongs on a cluster. A design's diagram has the numbers of its request instead.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Place {
     /// A message, a broadcast, or the responses to one. There is at least one.

@@ -28,6 +28,7 @@ impl Teller<'_> {
         let (story, sim) = (self.story, self.wording.sim);
         let event =
             |kind, sentence: String, place| Some(Event::new(step.at, kind, sentence, place));
+        let unplaced = |kind, sentence: &str| event(kind, sentence.into(), Place::Nowhere);
         let at_node = |node: NodeId| Place::Nodes(vec![node]);
         match &step.kind {
             StepKind::Faults(begun, length) => {
@@ -76,9 +77,7 @@ impl Teller<'_> {
                 let sentence = story.result_step(sim);
                 // A check that names no node only gives the one at which it has run.
                 let mut nodes = broken.nodes.clone();
-                nodes.retain(|node| {
-                    sim.language().is_some() || mentions(&sentence, sim.labels().of(*node))
-                });
+                nodes.retain(|node| mentions(&sentence, sim.labels().of(*node)));
                 let place = if nodes.is_empty() { Place::Nowhere } else { Place::Nodes(nodes) };
                 event(Kind::Harm, sentence, place)
             }
@@ -109,36 +108,24 @@ impl Teller<'_> {
                 format!("{} is overdue", self.request(*client)),
                 at_node(*client),
             ),
-            StepKind::Unserved => {
-                event(Kind::Failure, "requests wait, and none succeeds".into(), Place::Nowhere)
-            }
-            StepKind::Leaderless => {
-                event(Kind::Failure, "there is no leader".into(), Place::Nowhere)
-            }
+            StepKind::Unserved => unplaced(Kind::Failure, "requests wait, and none succeeds"),
+            StepKind::Leaderless => unplaced(Kind::Failure, "there is no leader"),
             StepKind::Stalled(noun) => {
-                event(Kind::Failure, format!("{} pile up", prose::plural(noun)), Place::Nowhere)
+                unplaced(Kind::Failure, &format!("{} pile up", prose::plural(noun)))
             }
             StepKind::Lagging(replica) => event(
                 Kind::Failure,
                 format!("{} falls behind", sim.labels().nouns().of(*replica)),
                 at_node(*replica),
             ),
-            StepKind::Served => {
-                event(Kind::Protocol, "requests still succeed".into(), Place::Nowhere)
-            }
+            StepKind::Served => unplaced(Kind::Protocol, "requests still succeed"),
             StepKind::ServedAgain { do_succeed } => {
                 let verb = if *do_succeed { "succeed" } else { "are served" };
-                event(Kind::Repair, format!("requests {verb} again"), Place::Nowhere)
+                unplaced(Kind::Repair, &format!("requests {verb} again"))
             }
-            StepKind::BreakerCloses => {
-                event(Kind::Repair, "the circuit breaker closes".into(), Place::Nowhere)
-            }
-            StepKind::Drained => {
-                event(Kind::Repair, "the backlog begins to shrink".into(), Place::Nowhere)
-            }
-            StepKind::CaughtUp => {
-                event(Kind::Repair, "all replicas have caught up".into(), Place::Nowhere)
-            }
+            StepKind::BreakerCloses => unplaced(Kind::Repair, "the circuit breaker closes"),
+            StepKind::Drained => unplaced(Kind::Repair, "the backlog begins to shrink"),
+            StepKind::CaughtUp => unplaced(Kind::Repair, "all replicas have caught up"),
             StepKind::Recovery(parts) => self.recovery(parts),
         }
     }
@@ -251,8 +238,7 @@ impl Teller<'_> {
     fn place(&self, episodes: &[Episode]) -> Place {
         let sim = self.wording.sim;
         match (episodes[0].target, episodes[0].until) {
-            (Target::Network, None) if sim.language().is_none() => Place::Partition,
-            (Target::Link(_, to), _) if sim.language().is_some() => Place::Nodes(vec![to]),
+            (Target::Network, None) => Place::Partition,
             (Target::Link(..), _) => Place::Nowhere,
             (Target::Network, _) => {
                 let fault = self.story.faults().iter().find(|fault| fault.episodes == episodes);

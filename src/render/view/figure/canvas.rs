@@ -1,6 +1,7 @@
 //! What a kind of figure is drawn on, and the parts that all kinds are made of.
 
 use super::Item;
+use crate::charts::plane;
 use crate::drawing::{Colour, Element, Font, Path, Text};
 use crate::geometry::{Point, Rect, point, polyline};
 use kernel::host::Status;
@@ -72,8 +73,7 @@ impl<'a> Canvas<'a> {
 
     /// The same, or else the last form with an ellipsis. It is for texts that must be there, such as names.
     pub fn fit_or_cut(&self, font: Font, text: &str, room: f64) -> String {
-        let last = text.rsplit('|').next().unwrap_or_default();
-        self.fit(font, text, room).unwrap_or_else(|| font.shorten(last, room))
+        self.fit(font, text, room).unwrap_or_else(|| font.shorten(shortest(text), room))
     }
 
     fn forms<'t>(&'t self, text: &'t str) -> impl Iterator<Item = String> + 't {
@@ -156,6 +156,12 @@ impl<'a> Canvas<'a> {
         [paint(Path::rounded(area, 4.0), chip).into()].into_iter().chain(text).collect()
     }
 
+    /// Says in the middle of an area that there is nothing to show so far.
+    pub fn none_yet(&mut self, area: Rect) {
+        let text = self.font().centre("none yet", area, Colour::Quiet);
+        self.add("empty".into(), None, "none yet", vec![text.into()]);
+    }
+
     /// What follows from a figure, as a line of bold text in the middle, at a height.
     pub fn result(&mut self, result: Option<&Chip>, y: f64) {
         let Some(chip) = result else { return };
@@ -215,6 +221,16 @@ impl<'a> Canvas<'a> {
 /// The longest form of a text.
 pub(super) fn first(text: &str) -> &str {
     text.split('|').next().unwrap_or_default()
+}
+
+/// The shortest form of a text.
+pub(super) fn shortest(text: &str) -> &str {
+    text.rsplit('|').next().unwrap_or_default()
+}
+
+/// A text with the same change to each of its forms.
+pub(super) fn each_form(text: &str, change: impl Fn(&str) -> String) -> String {
+    Vec::from_iter(text.split('|').map(change)).join("|")
 }
 
 /// As many of some indexes as have room, in their order: those with the lowest ranks.
@@ -284,6 +300,5 @@ pub(super) fn arrow(from: Point, to: Point, colour: Colour, is_dashed: bool) -> 
 
 /// A cross around a point.
 pub(super) fn cross(at: Point, radius: f64, colour: Colour) -> Path {
-    let [a, b, c, d] = Rect::around(at, 2.0 * radius, 2.0 * radius).corners();
-    Path::new(polyline(&[a, c]) + &polyline(&[b, d])).stroked(colour, 2.0)
+    plane::cross(at, radius, colour).stroked(colour, 2.0)
 }

@@ -1,6 +1,6 @@
 //! Draws the taller lanes of a timeline: curves, and arrivals as stacks of bodies or as columns.
 
-use super::canvas::{Canvas, DASHES, colour, paint};
+use super::canvas::{Canvas, DASHES, colour, each_form, paint, shortest};
 use crate::charts::legend::{self, Key, Sample};
 use crate::charts::plane::{self, Pen, Plane, add_box, cross};
 use crate::drawing::{Colour, Element, Font, Path};
@@ -50,10 +50,9 @@ pub(super) fn draw(
         }
         Series::Arrivals(classes, arrivals) => {
             let counted = classes.iter().zip(arrivals.since(scale.from)).filter(|it| it.1 > 0);
-            names.extend(counted.map(|(chip, count)| {
-                let forms: Vec<_> =
-                    chip.text.split('|').map(|it| format!("{count} {it}")).collect();
-                Chip { text: forms.join("|"), ..chip.clone() }
+            names.extend(counted.map(|(chip, count)| Chip {
+                text: each_form(&chip.text, |form| format!("{count} {form}")),
+                ..chip.clone()
             }));
             let shown = arrivals.bins.iter().filter(|it| it.0 + arrivals.width > scale.from);
             let mut counts: Vec<u32> = shown.map(|it| it.1.iter().sum()).collect();
@@ -170,9 +169,7 @@ fn legend(
     };
     let mut keys: Vec<Key> = names.iter().map(|chip| key(chip, canvas.words(&chip.text))).collect();
     if legend::width(&keys) > row.width() {
-        let short =
-            |chip: &Chip| key(chip, chip.text.rsplit('|').next().unwrap_or_default().into());
-        keys = names.iter().map(short).collect();
+        keys = names.iter().map(|chip| key(chip, shortest(&chip.text).into())).collect();
     }
     while legend::width(&keys) > row.width() && !keys.is_empty() {
         keys.remove(0);

@@ -1,6 +1,6 @@
 //! Draws a few boxes in one or two rows, and labelled arrows between them.
 
-use super::canvas::{Canvas, DASHES, arrowhead, colour, more, paint};
+use super::canvas::{Canvas, DASHES, arrowhead, colour, each_form, more, paint, shortest};
 use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Point, Rect, clamp, point};
 use pattern::figure::graph::{Graph, Vertex};
@@ -21,8 +21,7 @@ pub(super) fn draw(graph: &Graph, canvas: &mut Canvas) -> f64 {
     let shown = &graph.vertices[..graph.vertices.len().min(VERTICES_MAX)];
     let whole = Rect { left: 0.0, top: 0.0, right: canvas.width, bottom: canvas.height - RESULT };
     if shown.is_empty() {
-        let text = canvas.font().centre("none yet", whole, Colour::Quiet);
-        canvas.add("empty".into(), None, "none yet", vec![text.into()]);
+        canvas.none_yet(whole);
     }
     let areas = areas(shown.len(), whole.grown(-1.0));
     shown.iter().zip(&areas).for_each(|(vertex, area)| draw_vertex(vertex, *area, canvas));
@@ -34,23 +33,17 @@ pub(super) fn draw(graph: &Graph, canvas: &mut Canvas) -> f64 {
         let shorter = arrow.chip.text.split_once('|').filter(|_| shown.len() > 2);
         let chip = Chip { text: shorter.map_or(&*arrow.chip.text, |it| it.1).into(), ..arrow.chip };
         let elements = draw_arrow(&chip, (*from.1, *to.1), is_paired, whole, canvas);
-        let name = format!("{} → {}", name(from.0), name(to.0));
+        let name = format!("{} → {}", shortest(&from.0.chip.text), shortest(&to.0.chip.text));
         let description = canvas.listed(&name, [&*arrow.chip.text]);
         canvas.add(format!("arrow {} {}", arrow.from, arrow.to), None, &description, elements);
     }
     let mut result = graph.result.clone();
     if let Some(chip) = result.as_mut().filter(|_| shown.len() < graph.vertices.len()) {
         let omitted = more(graph.vertices.len() - shown.len());
-        let forms: Vec<_> = chip.text.split('|').map(|it| format!("{it} ({omitted})")).collect();
-        chip.text = forms.join("|");
+        chip.text = each_form(&chip.text, |form| format!("{form} ({omitted})"));
     }
     canvas.result(result.as_ref(), whole.bottom + RESULT / 2.0 + 2.0);
     canvas.height
-}
-
-/// The shortest form of a title.
-fn name(vertex: &Vertex) -> &str {
-    vertex.chip.text.rsplit('|').next().unwrap_or_default()
 }
 
 /// The areas of so many boxes, clockwise from the top left.

@@ -57,8 +57,7 @@ pub(super) fn draw(histogram: &Histogram, canvas: &mut Canvas) -> f64 {
         canvas.add(format!("bin {bin}"), None, &description, elements);
     }
     if percentiles.is_empty() {
-        let text = canvas.font().centre("none yet", area, Colour::Quiet);
-        canvas.add("empty".into(), None, "none yet", vec![text.into()]);
+        canvas.none_yet(area);
     }
     let legend: Vec<_> = classes.iter().map(|it| it.0.clone()).collect();
     super::legend::draw(&legend, 0, canvas.height - 3.0, canvas);

@@ -42,8 +42,7 @@ pub(super) fn draw(ledger: &Ledger, canvas: &mut Canvas) -> f64 {
     canvas.add("headings".into(), None, &more, elements);
     if is_empty {
         let area = Rect { left, top: HEADINGS, right: canvas.width, bottom: HEADINGS + height };
-        let text = canvas.font().centre("none yet", area, Colour::Quiet);
-        canvas.add("empty".into(), None, "none yet", vec![text.into()]);
+        canvas.none_yet(area);
     }
     let mut top = HEADINGS;
     for row in rows {

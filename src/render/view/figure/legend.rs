@@ -1,6 +1,6 @@
 //! Draws the line below a figure that says what its styles mean.
 
-use super::canvas::{Canvas, more, paint};
+use super::canvas::{Canvas, more, paint, shortest};
 use crate::charts::legend::{self, Key, Sample};
 use crate::drawing::{Colour, Font, Path};
 use crate::geometry::point;
@@ -23,9 +23,9 @@ pub(super) fn draw(classes: &[Chip], omitted: usize, y: f64, canvas: &mut Canvas
 
     let mut keys = Vec::new();
     for chip in named {
-        let last = chip.text.rsplit('|').next().filter(|_| is_short);
+        let name = if is_short { shortest(&chip.text) } else { &chip.text };
         let room = canvas.width - x - legend::width(&keys) - 22.0;
-        let Some(text) = canvas.fit(font, last.unwrap_or(&chip.text), room) else { break };
+        let Some(text) = canvas.fit(font, name, room) else { break };
         keys.push(Key::new(Sample::Square(paint(Path::new(String::new()), chip)), text));
     }
     legend::draw(&keys, point(x, y - 10.5), canvas.width - x, &mut elements);

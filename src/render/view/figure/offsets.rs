@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::canvas::{Canvas, colour, ink, keep, line, more, paint};
+use super::canvas::{Canvas, colour, each_form, ink, keep, line, more, paint};
 use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Rect, clamp, point, polyline};
 use crate::shape::Anchor;
@@ -101,8 +101,7 @@ fn draw_heading(index: usize, row: &Row, parts: &Parts, canvas: &mut Canvas) {
     let strong = Font { is_bold: is_tall, ..font };
     let (trouble, room) = (canvas.trouble(row.node), parts.label.width());
     let troubled = trouble.and_then(|trouble| {
-        let forms: Vec<_> = row.label.split('|').map(|it| format!("{it}: {trouble}")).collect();
-        canvas.fit(strong, &forms.join("|"), room)
+        canvas.fit(strong, &each_form(&row.label, |form| format!("{form}: {trouble}")), room)
     });
     let label = troubled.unwrap_or_else(|| canvas.fit_or_cut(strong, &row.label, room));
     let baseline = |x: f64| point(x, parts.label.centre().y + 0.36 * font.size);

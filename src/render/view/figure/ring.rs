@@ -2,7 +2,7 @@
 
 use std::f64::consts::{FRAC_PI_2, TAU};
 
-use super::canvas::{Canvas, colour, ink, line, paint};
+use super::canvas::{Canvas, colour, ink, line, paint, shortest};
 use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Point, Rect, clamp, point, polar};
 use crate::shape::Anchor;
@@ -110,14 +110,13 @@ fn describe(ring: &Ring, index: usize, canvas: &Canvas) -> String {
 /// A key as a disc, with its name if that fits.
 fn key(ring: &Ring, index: usize, (at, radius): (Point, f64), canvas: &mut Canvas) {
     let Key { owner, chip, .. } = &ring.keys[index];
-    let name = |it: &Key| it.chip.text.rsplit('|').next().map(String::from).unwrap_or_default();
-    let own = name(&ring.keys[index]);
-    let copies = ring.keys[..index].iter().filter(|it| name(it) == own).count();
+    let own = shortest(&chip.text);
+    let copies = ring.keys[..index].iter().filter(|key| shortest(&key.chip.text) == own).count();
     let font = Font::mono(clamp(radius * 1.2, 12.0, 15.0).floor());
     let area = Rect::around(point(0.0, 0.0), 0.0, 0.0);
     let mut elements = vec![paint(Path::circle(area.centre(), radius), chip).into()];
-    if radius >= 6.0 && font.width(&own) <= 2.0 * radius {
-        elements.push(font.centre(&own, area, ink(chip)).into());
+    if radius >= 6.0 && font.width(own) <= 2.0 * radius {
+        elements.push(font.centre(own, area, ink(chip)).into());
     }
     let node = ring.owners.get(*owner).map(|it| it.node);
     canvas.add(format!("key {own} {copies}"), node, "", elements).at = at;

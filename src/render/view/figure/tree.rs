@@ -1,6 +1,6 @@
 //! Draws a path with its children below it, watches as arcs between them, and a remark beside each.
 
-use super::canvas::{Canvas, DASHES, arrowhead, colour, first, keep, line};
+use super::canvas::{Canvas, DASHES, arrowhead, colour, each_form, first, keep, line};
 use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Rect, clamp, point};
 use pattern::figure::tree::{Row, Tree};
@@ -114,9 +114,8 @@ impl<'a> Plan<'a> {
         let trouble = canvas.trouble(row.node);
         let has_line = trouble.is_some() && self.heights.0 >= 28.0;
         let beside = trouble.filter(|_| !has_line).and_then(|trouble| {
-            let forms: Vec<String> =
-                text.split('|').map(|it| format!("{it} ({trouble})")).collect();
-            canvas.fit(font, &forms.join("|"), canvas.width - left)
+            let troubled = each_form(text, |form| format!("{form} ({trouble})"));
+            canvas.fit(font, &troubled, canvas.width - left)
         });
         let at = point(left, if has_line { -2.0 } else { 0.36 * size });
         elements.push(font.write(&beside.unwrap_or(remark), at, colour(*hue)).into());

@@ -278,13 +278,9 @@ impl Machine {
         let (font, end) = (Font::bold(12.0), self.heading_end() - RIM);
         let text = font.shorten(&brief.join(", "), end - self.title().area().right - AIR);
         let colour = if down.is_empty() { tone(Tone::Trying) } else { Colour::Fault };
-        Some(Item {
-            key: "outside".into(),
-            node: None,
-            description: whole.join(". "),
-            at: point(end - font.width(&text), 0.0),
-            elements: vec![font.write(&text, point(0.0, 13.0), colour).into()],
-        })
+        let at = point(end - font.width(&text), 0.0);
+        let elements = vec![font.write(&text, point(0.0, 13.0), colour).into()];
+        Some(Item { at, ..Item::new("outside", whole.join(". "), elements) })
     }
 
     /// The title, and who took the last transition and when, in as many words as have room before `right`.
@@ -307,7 +303,7 @@ impl Machine {
             elements.push(font.write(text, point(left, 13.0), colour).into());
             description += &format!(". Last transition: {label} from {from} to {to} at {at}");
         }
-        Item { key: "heading".into(), node: None, description, at: Point::default(), elements }
+        Item::new("heading", description, elements)
     }
 
     /// A state, which is tinted while a node is in it.
@@ -345,13 +341,8 @@ impl Machine {
         let name = self.name_of(index);
         let written = NAME.shorten(&name, area.width() - AIR / 2.0);
         let text = NAME.write(&written, point(area.centre().x, area.top + 17.0), Colour::Ink);
-        Item {
-            key: format!("state {index}"),
-            node: None,
-            description: format!("{name}: {occupants}"),
-            at: Point::default(),
-            elements: vec![outline.into(), text.anchored(Anchor::Middle).into()],
-        }
+        let elements = vec![outline.into(), text.anchored(Anchor::Middle).into()];
+        Item::new(&format!("state {index}"), format!("{name}: {occupants}"), elements)
     }
 
     fn arrow(&self, index: usize, route: &Route, lit: Option<(Move, Colour)>) -> Arrow {
@@ -380,13 +371,8 @@ impl Machine {
         elements.extend(label.iter().map(|text| Element::from(Text { colour, ..text.clone() })));
         let description =
             format!("{} to {}: {}", self.name_of(edge.from), self.name_of(edge.to), edge.label);
-        let item = Item {
-            key: format!("arrow {index}"),
-            node: None,
-            description,
-            at: point(0.0, HEADING),
-            elements,
-        };
+        let key = format!("arrow {index}");
+        let item = Item { at: point(0.0, HEADING), ..Item::new(&key, description, elements) };
         Arrow { transition, is_lit: lit.is_some(), item, target }
     }
 }

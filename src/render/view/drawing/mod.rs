@@ -25,6 +25,13 @@ pub struct Item {
     pub elements: Vec<Element>,
 }
 
+impl Item {
+    /// One at the origin that belongs to no node.
+    pub(crate) fn new(key: &str, description: String, elements: Vec<Element>) -> Item {
+        Item { key: key.into(), node: None, description, at: Point::default(), elements }
+    }
+}
+
 /// A path or a text.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Element {

@@ -34,7 +34,7 @@ pub(super) fn draw(
         bottom: lines.len() as f64 * LINE + 2.0 * PADDING.1,
     };
     let at = point(0.0, height - plate.height());
-    let mut item = Item { key: "cause".into(), node: None, description, at, elements: Vec::new() };
+    let mut item = Item { at, ..Item::new("cause", description, Vec::new()) };
     if at.y - GAP < SMALLEST.1 {
         return (Some(item), (width, height));
     }

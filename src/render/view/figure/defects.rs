@@ -32,8 +32,7 @@ pub fn first(items: &[Item], (width, height): (f64, f64)) -> Option<String> {
 /// The same for elements that are no figure.
 #[cfg(test)]
 pub(crate) fn among(elements: &[Element], size: (f64, f64)) -> Option<String> {
-    let (key, description, at) = Default::default();
-    first(&[Item { key, node: None, description, at, elements: elements.to_vec() }], size)
+    first(&[Item::new("", String::new(), elements.to_vec())], size)
 }
 
 /// The first text that was cut to fit.
@@ -50,13 +49,7 @@ mod tests {
 
     fn item(key: &str, text: &str, x: f64) -> Item {
         let elements = vec![Font::plain(12.0).write(text, point(0.0, 20.0), Colour::Ink).into()];
-        Item {
-            key: key.into(),
-            node: None,
-            description: String::new(),
-            at: point(x, 0.0),
-            elements,
-        }
+        Item { at: point(x, 0.0), ..Item::new(key, String::new(), elements) }
     }
 
     #[test]

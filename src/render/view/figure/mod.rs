@@ -86,13 +86,9 @@ fn draw_panels(
         let used = draw_kind(&panel.content, &mut canvas);
         let (font, corner) = (Font::bold(13.0), point(area.left, area.top));
         let fitted = canvas.fit_or_cut(font, &panel.title, area.width());
-        let heading = Item {
-            key: format!("{index}"),
-            node: None,
-            description: canvas.words(&panel.title),
-            at: corner,
-            elements: vec![font.write(&fitted, point(0.0, 13.0), Colour::Ink).into()],
-        };
+        let title = vec![font.write(&fitted, point(0.0, 13.0), Colour::Ink).into()];
+        let heading =
+            Item { at: corner, ..Item::new(&index.to_string(), canvas.words(&panel.title), title) };
         let offset = corner + point(0.0, TITLE + ((canvas.height - used) / 2.0).max(0.0));
         let placed =
             |it: Item| Item { key: format!("{index} {}", it.key), at: it.at + offset, ..it };

@@ -4,7 +4,8 @@ use super::svg::Palette;
 use crate::cluster::motion::{cross, message};
 use crate::drawing::{Colour, Font, Item, colours, svg};
 use crate::geometry::{Point, point};
-use kernel::record::{EventKind, Record};
+use crate::timeline::message_kinds::MessageKinds;
+use kernel::record::Record;
 use pattern::declare::Info;
 
 /// The height of a line.
@@ -17,32 +18,20 @@ pub fn legend<'a>(
     (corner, width): (Point, f64),
     palette: &Palette,
 ) -> (String, f64) {
-    let (mut was_sent, mut was_lost) = (vec![false; info.messages.len()], false);
-    for record in records {
-        was_lost |= matches!(record.what, EventKind::Lost { .. });
-        if let EventKind::Sent { kind, .. } = record.what
-            && let Some(sent) = was_sent.get_mut(usize::from(kind))
-        {
-            *sent = true;
-        }
-    }
-    let kinds = info.messages.iter().zip(was_sent).filter(|(_, was_sent)| *was_sent);
-    let kinds = kinds.map(|(kind, _)| (kind.name, message(kind.glyph, colours::tone(kind.tone))));
+    let mut seen = MessageKinds::default();
+    records.for_each(|record| seen.observe(record));
+    let kinds = info.messages.iter().enumerate().filter(|(index, _)| seen.has(*index));
+    let kinds = kinds.map(|(_, kind)| (kind.name, message(kind.glyph, colours::tone(kind.tone))));
 
     let (mut items, mut at) = (Vec::new(), point(0.0, LINE / 2.0));
-    for (name, symbol) in kinds.chain(was_lost.then(|| ("lost", cross()))) {
+    for (name, symbol) in kinds.chain(seen.any_lost().then(|| ("lost", cross()))) {
         let needed = 24.0 + Font::SMALL.width(name);
         if at.x + needed > width {
             at = point(0.0, at.y + LINE);
         }
         let text = Font::SMALL.write(name, point(14.0, 4.0), Colour::Quiet);
-        items.push(Item {
-            key: name.into(),
-            node: None,
-            description: String::new(),
-            at: corner + at + point(9.0, 0.0),
-            elements: vec![symbol.into(), text.into()],
-        });
+        let item = Item::new(name, String::new(), vec![symbol.into(), text.into()]);
+        items.push(Item { at: corner + at + point(9.0, 0.0), ..item });
         at.x += needed + 12.0;
     }
     (svg::items(&items, palette), at.y + LINE / 2.0)

@@ -65,12 +65,8 @@ impl LinkShape {
     /// one is, of the direction from `a` to `b`.
     pub fn angle(&self) -> f64 {
         let along = self.ends.1 - self.ends.0;
-        let turn = match self.state {
-            LinkState::CutOneWay(from, _) if from == self.b => along * -1.0,
-            LinkState::CutOneWay(..) | LinkState::Whole | LinkState::Separated | LinkState::Cut => {
-                along
-            }
-        };
+        let is_reversed = matches!(self.state, LinkState::CutOneWay(from, _) if from == self.b);
+        let turn = if is_reversed { along * -1.0 } else { along };
         turn.y.atan2(turn.x).to_degrees()
     }
 }
@@ -200,7 +196,7 @@ fn band(layout: &Layout, representative: NodeId, other: NodeId) -> Band {
     let ends = (layout.edge(representative, a, b), layout.edge(other, b, a));
     let separated = layout.separated(representative, other);
     let gaps = if separated { faults_between(layout, ends.0, ends.1) } else { Vec::new() };
-    Band { path: broken(ends, &gaps, GAP), separated }
+    Band { path: broken(ends, &gaps), separated }
 }
 
 fn shape(
@@ -218,12 +214,12 @@ fn shape(
         LinkState::Separated => faults_between(layout, ends.0, ends.1),
         LinkState::Cut => vec![0.5],
     };
-    LinkShape { a, b, path: broken(ends, &gaps, GAP), ends, state, shaped, client }
+    LinkShape { a, b, path: broken(ends, &gaps), ends, state, shaped, client }
 }
 
-/// SVG path data of a line with gaps of this width around some points.
-fn broken(ends: (Point, Point), gaps: &[f64], width: f64) -> String {
-    let reach = width / ends.0.distance(ends.1).max(1.0);
+/// SVG path data of a line with gaps around some points.
+fn broken(ends: (Point, Point), gaps: &[f64]) -> String {
+    let reach = GAP / ends.0.distance(ends.1).max(1.0);
     let mut path = String::new();
     let mut from = 0.0;
     let stops = gaps.iter().copied().chain(std::iter::once(1.0 + reach));

@@ -2,7 +2,7 @@
 
 use super::{RunStep, StepKind};
 use crate::stage::verdict::{Severity, verdicts_of};
-use crate::timeline::metrics::{loads, success_rate};
+use crate::timeline::metrics::{Quantity, loads};
 use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
 use pattern::ledger::{self, Class};
@@ -129,7 +129,7 @@ impl Load {
     fn fails_in(&mut self, sample: &Sample) -> Option<bool> {
         let window = sample.parts.get(self.part)?;
         let counted = std::mem::replace(&mut self.overdue, all_overdue(window));
-        let rate = success_rate(window)?;
+        let rate = Quantity::SuccessRate.of(window)?;
         if window.failures() + self.overdue > counted {
             self.is_failing = rate < FAILING_BELOW;
         } else if window.successes > 0 {

@@ -67,11 +67,6 @@ pub struct MetricChart {
     source: Source,
 }
 
-/// The success rate in a window, in per cent.
-pub(crate) fn success_rate(window: &run::monitor::Window) -> Option<f64> {
-    Quantity::SuccessRate.of(window)
-}
-
 /// The value of each chart at the cursor of its run. Levels are those of that very moment, as on the cards.
 pub fn values_now(metrics: &Metrics, sim: &dyn Sim) -> Vec<String> {
     let totals = sim.statistics();

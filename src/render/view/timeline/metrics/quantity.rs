@@ -253,7 +253,7 @@ impl Quantity {
 
     /// Its value in a window, if anything happened that gives it one. Shares are in percent, and latencies in
     /// microseconds.
-    pub(super) fn of(self, window: &Window) -> Option<f64> {
+    pub(crate) fn of(self, window: &Window) -> Option<f64> {
         let percent = |part: f64, whole: f64| (whole > 0.0).then(|| 100.0 * part / whole);
         let rate = |count: u32| Some(f64::from(count) * 1e6 / window.span.0.max(1) as f64);
         let errors = || {

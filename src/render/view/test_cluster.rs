@@ -1,7 +1,8 @@
 //! What tests of pictures share: a small cluster without a protocol, and the runs of scenarios.
 
 use super::layout::Layout;
-use kernel::ids::NodeId;
+use kernel::ids::{NodeId, RecordId};
+use kernel::record::{EventKind, Record};
 use kernel::time::Time;
 use pattern::declare::{Arrangement, Diagram, Edge, Info, Outline, Role, Room, State, Tone};
 use run::Sim;
@@ -71,6 +72,16 @@ pub fn groups(sizes: &[usize]) -> Vec<Vec<NodeId>> {
 /// The layout on a desktop.
 pub fn stage(servers: usize, clients: usize, groups: &[Vec<NodeId>]) -> Layout {
     Layout::of(&INFO, &roles(servers, clients), groups, DESKTOP)
+}
+
+/// A record of the first node at a microsecond, without a cause.
+pub fn record(at: u64, what: EventKind) -> Record {
+    Record { at: Time(at), cause: RecordId::NONE, node: NodeId(0), what }
+}
+
+/// A measurement of a node at a millisecond.
+pub fn measured(ms: u64, node: u16, metric: u8, value: u32) -> Record {
+    Record { node: NodeId(node), ..record(ms * 1_000, EventKind::Measured { metric, value }) }
 }
 
 /// The run of a scenario at its end.

@@ -307,12 +307,9 @@ mod tests {
             (Form::Lines, 1, chart.series.len())
         );
         let data = (0..20).map(|seed| {
-            let mut sim = Scenario {
-                setup: run::entry::Setup { seed: Seed(seed), ..scenario.setup.clone() },
-                ..scenario.clone()
-            }
-            .start()
-            .expect("it starts");
+            let mut seeded = scenario.clone();
+            seeded.setup.seed = Seed(seed);
+            let mut sim = seeded.start().expect("it starts");
             sim.seek(scenario.until).expect("it ends");
             let mut data = ChartData::new(scenario.info());
             data.extend(sim.records());

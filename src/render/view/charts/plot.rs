@@ -370,8 +370,7 @@ pub fn brief(value: u64) -> String {
 mod tests {
     use super::*;
     use crate::figure::defects;
-    use kernel::ids::{NodeId, RecordId};
-    use kernel::record::{EventKind, Record, Records};
+    use crate::test_cluster::measured;
     use kernel::time::Duration;
     use pattern::declare::{Series, Tone};
 
@@ -392,16 +391,10 @@ mod tests {
 
     /// Three metrics, each reported every `every` milliseconds.
     fn gathered(count: u64, every: u64) -> ChartData {
-        let records: Records = (0..count)
-            .map(|i| Record {
-                at: Time(i * every * 1_000),
-                cause: RecordId(0),
-                node: NodeId(0),
-                what: EventKind::Measured { metric: (i % 3) as u8, value: (i * 37 % 91) as u32 },
-            })
-            .collect();
+        let records =
+            (0..count).map(|i| measured(i * every, 0, (i % 3) as u8, (i * 37 % 91) as u32));
         let mut gathered = ChartData::new(&INFO);
-        gathered.extend(&records);
+        gathered.extend(&records.collect());
         gathered
     }
 

@@ -220,7 +220,7 @@ fn grown<T: Clone>(list: &mut Vec<T>, index: usize, missing: T) -> &mut T {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use kernel::ids::RecordId;
+    use crate::test_cluster::{measured, record};
     use pattern::declare::{Form, Series, Tone};
 
     const SOURCES: [Source; 6] = [
@@ -250,20 +250,13 @@ mod tests {
         ..Info::EMPTY
     };
 
-    fn record(ms: u64, node: u16, what: EventKind) -> Record {
-        Record { at: Time(ms * 1_000), cause: RecordId(0), node: NodeId(node), what }
-    }
-
-    fn measured(ms: u64, node: u16, metric: u8, value: u32) -> Record {
-        record(ms, node, EventKind::Measured { metric, value })
-    }
-
     /// Half a second of records.
     fn run() -> Records {
-        let sent =
-            |ms, kind, copy| record(ms, 0, EventKind::Sent { to: NodeId(1), nth: 0, kind, copy });
-        let delivered = |ms, kind| {
-            record(ms, 1, EventKind::Delivered { from: NodeId(0), nth: 0, kind, copy: 0 })
+        let sent = |ms: u64, kind, copy| {
+            record(ms * 1_000, EventKind::Sent { to: NodeId(1), nth: 0, kind, copy })
+        };
+        let delivered = |ms: u64, kind| {
+            record(ms * 1_000, EventKind::Delivered { from: NodeId(1), nth: 0, kind, copy: 0 })
         };
         let records = [
             sent(0, 1, 0),

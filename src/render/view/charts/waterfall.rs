@@ -184,17 +184,12 @@ fn tree(past: &[TraceSpan], own: &[usize]) -> Vec<(usize, usize)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::test_cluster::record;
     use kernel::ids::SpanId;
-    use kernel::record::{EventKind, Record};
+    use kernel::record::EventKind;
 
     fn records(count: u64) -> Records {
-        let record = |ms: u64| Record {
-            at: Time(ms * 1_000),
-            cause: RecordId(0),
-            node: NodeId(0),
-            what: EventKind::Booted,
-        };
-        (0..count).map(record).collect()
+        (0..count).map(|ms| record(ms * 1_000, EventKind::Booted)).collect()
     }
 
     fn work(

@@ -82,8 +82,8 @@ impl ImpairedPeriods {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::test_cluster::record;
     use kernel::clock::ClockChange;
-    use kernel::ids::RecordId;
 
     const N0: NodeId = NodeId(0);
 
@@ -105,7 +105,7 @@ mod tests {
             (70, EventKind::Slowed(1)),
         ];
         for (at, what) in life {
-            impairments.observe(&Record { at: Time(at), cause: RecordId::NONE, node: N0, what });
+            impairments.observe(&record(at, what));
         }
         let expected = [
             (ImpairmentKind::Slow, 10, Some(50)),

@@ -36,26 +36,22 @@ impl MessageKinds {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use kernel::ids::{NodeId, RecordId};
+    use crate::test_cluster::record;
+    use kernel::ids::NodeId;
     use kernel::record::Loss;
-    use kernel::time::Time;
-
-    fn record(what: EventKind) -> Record {
-        Record { at: Time::ZERO, cause: RecordId(0), node: NodeId(0), what }
-    }
 
     #[test]
     fn what_was_sent_or_lost_is_in_it_and_nothing_else() {
         let mut kinds = MessageKinds::default();
         for kind in [2, 63, 64, 255] {
-            kinds.observe(&record(EventKind::Sent { to: NodeId(1), nth: 0, kind, copy: 0 }));
+            kinds.observe(&record(0, EventKind::Sent { to: NodeId(1), nth: 0, kind, copy: 0 }));
         }
-        kinds.observe(&record(EventKind::Expired { kind: 5 }));
+        kinds.observe(&record(0, EventKind::Expired { kind: 5 }));
         let listed: Vec<usize> = (0..300).filter(|kind| kinds.has(*kind)).collect();
         assert_eq!(listed, [2, 63, 64, 255]);
         assert!(!kinds.any_lost());
         let (from, why) = (NodeId(1), Loss::Cut);
-        kinds.observe(&record(EventKind::Lost { from, nth: 0, kind: 2, copy: 0, why }));
+        kinds.observe(&record(0, EventKind::Lost { from, nth: 0, kind: 2, copy: 0, why }));
         assert!(kinds.any_lost());
     }
 }

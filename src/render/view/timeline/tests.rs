@@ -1,16 +1,11 @@
 //! Tests lanes, moments and faults of small hand-written runs.
 
 use super::*;
-use crate::test_cluster::{INFO, roles};
+use crate::test_cluster::{INFO, record, roles};
 use kernel::action::{Action, Link};
-use kernel::ids::RecordId;
 
 const SCALE: Scale = Scale { from: Time(0), to: Time(1_000), left: 0.0, right: 1_000.0 };
 const N0: NodeId = NodeId(0);
-
-fn record(at: u64, what: EventKind) -> Record {
-    Record { at: Time(at), cause: RecordId::NONE, node: N0, what }
-}
 
 fn timed(at: u64, action: Action) -> Timed {
     Timed { at: Time(at), action }

@@ -4,8 +4,8 @@ use crate::charts::bands::{Bands, ChartedRun};
 use crate::charts::plot::{SIZE, describe, draw};
 use crate::charts::series::ChartData;
 use crate::drawing::Element;
-use kernel::ids::{NodeId, RecordId};
-use kernel::record::{EventKind, Record, Records};
+use crate::test_cluster::{measured, run_to_end};
+use kernel::record::EventKind;
 use kernel::time::{Duration, Time};
 use pattern::declare::{Chart, Form, Info, Series, Source, Tone};
 use scenario::Scenario;
@@ -38,15 +38,10 @@ static INFO: Info = Info {
 };
 
 /// The data of measurements: the millisecond, the node, the metric and its value.
-fn data(measured: impl IntoIterator<Item = (u64, u16, u8, u32)>) -> ChartData {
-    let record = |(ms, node, metric, value): (u64, u16, u8, u32)| Record {
-        at: Time(ms * 1_000),
-        cause: RecordId(0),
-        node: NodeId(node),
-        what: EventKind::Measured { metric, value },
-    };
+fn data(measurements: impl IntoIterator<Item = (u64, u16, u8, u32)>) -> ChartData {
+    let record = |(ms, node, metric, value)| measured(ms, node, metric, value);
     let mut data = ChartData::new(&INFO);
-    data.extend(&measured.into_iter().map(record).collect::<Records>());
+    data.extend(&measurements.into_iter().map(record).collect());
     data
 }
 
@@ -127,8 +122,7 @@ fn a_band_reaches_down_to_a_short_false_suspicion() {
     let bands = Bands::of(scenario.info(), scenario.until, [run].iter());
     let (chart, own) = (&scenario.info().charts[0], &bands.charts[0]);
     let Source::Level(trusted) = chart.series[0].source else { panic!("a level") };
-    let mut sim = scenario.start().expect("it starts");
-    sim.seek(scenario.until).expect("it ends");
+    let sim = run_to_end(text);
     let suspicions = sim.records().iter().filter_map(|record| match record.what {
         EventKind::Measured { metric, value } if metric == trusted && value < 2 => {
             Some((record.at, value))

@@ -5,20 +5,11 @@ use export::{Excerpt, FORMATS, animated, svg};
 use kernel::time::{Duration, Time};
 use run::Sim;
 use scenario::{End, Scenario, stories};
-use view::image::svg::{DARK, LIGHT};
+use view::image::svg::Palette;
 
 use crate::environment::Patterns;
 
 pub use export::verdict::{Verdict, of as verdict};
-
-/// The colours of a picture.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Theme {
-    /// For a light background.
-    Light,
-    /// For a dark background.
-    Dark,
-}
 
 /// What a picture shows. The default is a still of the run's telling moment.
 #[derive(Clone, Copy, Default)]
@@ -40,7 +31,7 @@ pub struct Picture {
 /// Draws a scenario's run as SVG. The same arguments give the same bytes.
 pub fn draw(
     scenario: &Scenario,
-    theme: Theme,
+    palette: Palette,
     shot: Shot,
     patterns: Patterns,
 ) -> Result<Picture, String> {
@@ -50,7 +41,7 @@ pub fn draw(
     let mut excerpt = Excerpt::new(sim.as_mut(), scenario, from.unwrap_or(Time::ZERO))
         .edited(stories::is_edited(scenario, patterns))
         .ending(&end, Some(&ending))
-        .in_colours(if theme == Theme::Dark { DARK } else { LIGHT });
+        .in_colours(palette);
     let write = match (from, shot.at) {
         (Some(_), _) => animated::write,
         (None, Some(_)) => svg::write,

@@ -134,15 +134,6 @@ impl Arguments {
     pub fn list(&self, name: &str) -> &[Value] {
         self.0.get(name).and_then(Value::as_array).map_or(&[], Vec::as_slice)
     }
-
-    /// Parses a text, if it is given. The error names the argument.
-    pub fn parsed<T>(
-        &self,
-        name: &str,
-        parse: impl FnOnce(&str) -> Result<T, String>,
-    ) -> Result<Option<T>, String> {
-        self.text(name).map(parse).transpose().map_err(|reason| format!("{name}: {reason}"))
-    }
 }
 
 fn bytes_of_object(object: &Map<String, Value>) -> usize {

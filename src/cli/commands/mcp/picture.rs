@@ -12,12 +12,14 @@ use crate::flags;
 use kernel::host::Status;
 use kernel::time::Time;
 use operations::address::LOCAL_PAGE;
-use operations::picture::{Shot, Theme, draw, verdict};
+use operations::picture::{Shot, draw, verdict};
 use pattern::architecture::{Architecture, Kind};
 use scenario::{End, Scenario};
+use view::image::svg::{DARK, LIGHT};
 
 pub fn picture(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
-    let given = call.arguments.parsed("at", flags::time)?;
+    let given = call.arguments.text("at").map(flags::time).transpose();
+    let given = given.map_err(|reason| format!("at: {reason}"))?;
     let Subject { scenario, at } = Subject::read(call, cx)?;
     let format = call.arguments.text("format").unwrap_or("text");
     let verdict = verdict(&scenario)?;
@@ -31,8 +33,8 @@ pub fn picture(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
         Ok(link) => answer.line(format!("\nLink: {link}")),
         Err(reason) => answer.line(format!("\nNo link: {reason}")),
     };
-    let theme = if call.arguments.is_on("dark") { Theme::Dark } else { Theme::Light };
-    let picture = || draw(&scenario, theme, shot, cx.catalogue.entries());
+    let palette = if call.arguments.is_on("dark") { DARK } else { LIGHT };
+    let picture = || draw(&scenario, palette, shot, cx.catalogue.entries());
     Ok(match (format, scenario.architecture()) {
         ("text", Some(design)) => answer
             .next("show the user the link, and the flowchart below in a mermaid fence.")

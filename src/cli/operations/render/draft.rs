@@ -10,11 +10,12 @@ use super::page;
 use super::splice::Edit;
 use crate::document::{self, Block, Expected, Includes};
 use crate::environment::{Environment, Patterns};
-use crate::picture::{self, Shot, Theme};
+use crate::picture::{self, Shot};
 use crate::problems::Problems;
 use crate::{crash, parallel};
 use run::assessment::{Assessment, PropertyResult};
 use scenario::BranchId;
+use view::image::svg::{DARK, LIGHT};
 
 /// A document to render.
 pub struct Manuscript<'a> {
@@ -190,7 +191,7 @@ impl Exhibit {
         let scenario = &block.parse(file, patterns)?;
         let located = |sentence: String| format!("{file}:{}: {sentence}", block.line);
         let shot = Shot { at: block.attributes.at, animated: block.attributes.animated };
-        let draw = |theme| picture::draw(scenario, theme, shot, patterns).map_err(located);
+        let draw = |palette| picture::draw(scenario, palette, shot, patterns).map_err(located);
         let verdict = picture::verdict(scenario).map_err(located)?;
         let address = crate::link::to(scenario, base, shot.at).map_err(located)?;
         let mut details: Vec<String> = verdict.broken.iter().map(|it| escape(it)).collect();
@@ -215,7 +216,7 @@ impl Exhibit {
         Ok(Exhibit {
             name: block.name.clone(),
             line: block.line as usize,
-            pictures: [draw(Theme::Light)?.svg, draw(Theme::Dark)?.svg],
+            pictures: [draw(LIGHT)?.svg, draw(DARK)?.svg],
             alt,
             // The address needs no angle brackets, and formatters would remove them.
             verdict: format!("**{}**{expectation} [{LABEL}]({address})", escape(&verdict.sentence)),

@@ -6,7 +6,7 @@ use language::keys::{self};
 
 use super::calls::{bound_calls, budgets, short_queue};
 use super::site::{Edits, Site, Sizes, any, guarded, when};
-use super::survey::{Handler, Link, Part, longest, round};
+use super::survey::{Handler, Link, Part, round};
 use crate::quantity::{Autoscale, Keys};
 use crate::text::settings::{Syntax, Value};
 use crate::text::tables::{Polling, Signal};
@@ -73,7 +73,7 @@ pub fn single_flight(site: &Site) -> Sizes {
     let coalesced = any(caches.iter().map(|cache| cache.set(keys::SINGLE_FLIGHT, "on")));
     // Nobody waits for an entry that is refreshed before it expires.
     let early = caches.iter().filter(|cache| !cache.is_faulty).map(|cache| {
-        let ttl = longest(cache.block.settings.get(keys::TTL));
+        let ttl = cache.block.settings.get(keys::TTL).allowance();
         cache.set(keys::EARLY, round(Duration(ttl.0 / 5)))
     });
     vec![

@@ -8,7 +8,7 @@ use language::products::obstacle;
 use super::calls::outlast_jobs;
 use super::sequence::{self, Action};
 use super::site::{Edits, Site, Sizes, any, guarded, when};
-use super::survey::{Handler, Link, Part, longest, round};
+use super::survey::{Handler, Link, Part, round};
 use crate::text::tables::Mode;
 use crate::text::tree::{Act, Claim, Fact, Kind, Name, Request, Source};
 use crate::text::values;
@@ -244,7 +244,7 @@ pub fn invalidation(site: &Site) -> Sizes {
     let sizes = [late.clone(), guarded(late, short_ttl(site).concat())];
     // An entry that has expired in time is only stale because it is served on errors.
     let expires = |cache: Part| {
-        let ttl = longest(cache.block.settings.get(keys::TTL));
+        let ttl = cache.block.settings.get(keys::TTL).allowance();
         matches!(site.survey.claim, Some(Claim::Staleness(_, bound)) if ttl <= *bound)
     };
     when(!site.caches().all(|cache| cache.has(keys::STALE_ON_ERROR) && expires(cache)), sizes)
@@ -256,7 +256,7 @@ pub fn short_ttl(site: &Site) -> Sizes {
     vec![any(site.caches().flat_map(|cache| {
         let shorter = cache
             .set(keys::TTL, ttl)
-            .filter(|_| ttl.0 < longest(cache.block.settings.get(keys::TTL)));
+            .filter(|_| ttl.0 < cache.block.settings.get(keys::TTL).allowance());
         [shorter, cache.set(keys::SLIDING, ""), cache.set(keys::STALE_ON_ERROR, "")]
     }))]
 }

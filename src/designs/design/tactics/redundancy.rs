@@ -9,8 +9,9 @@ use super::calls::Timeout::{self, Long, Medium, Short};
 use super::calls::{TIMEOUTS, bound_calls, time_out, with_bridge};
 use super::capacity::resize;
 use super::site::{Edits, Site, Sizes, any, guarded, when};
-use super::survey::{Handler, Link, Part, longest, round};
+use super::survey::{Handler, Link, Part, round};
 use crate::editor::graph;
+use crate::quantity::Delay;
 use crate::text::tables::{Balance, Election, Mode, RetryTo};
 use crate::text::tree::Kind;
 
@@ -225,7 +226,7 @@ pub fn brief_ejection(site: &Site) -> Sizes {
 }
 
 pub fn drain(site: &Site) -> Sizes {
-    let time = |key| site.to.block.settings.optional(key).map(longest).unwrap_or_default();
+    let time = |key| site.to.block.settings.optional(key).map(Delay::allowance).unwrap_or_default();
     let needed = time(keys::DISCOVERY) + site.to.metrics.usual(999) * 2;
     [needed, needed * 2]
         .map(|drain| {
@@ -266,8 +267,10 @@ pub fn tolerant_check(site: &Site) -> Sizes {
         return when(site.trouble.caller.is_some(), [5, 10].map(size));
     };
     let settings = &probe.operation.settings;
-    let start = site.to.block.settings.optional(keys::START).map(longest).unwrap_or_default();
-    let is_early = settings.optional(keys::PROBE_DELAY).is_some_and(|delay| longest(delay) < start);
+    let start =
+        site.to.block.settings.optional(keys::START).map(Delay::allowance).unwrap_or_default();
+    let is_early =
+        settings.optional(keys::PROBE_DELAY).is_some_and(|delay| delay.allowance() < start);
     let timeout =
         |factor| probe.set(keys::PROBE_TIMEOUT, round(settings.get(keys::PROBE_TIMEOUT) * factor));
     let failures = probe.set(keys::PROBE_FAILURES, 2 * settings.get(keys::PROBE_FAILURES));

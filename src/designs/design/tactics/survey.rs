@@ -2,7 +2,6 @@
 
 use std::fmt::Display;
 
-use kernel::dist::Latency;
 use kernel::ids::NodeId;
 use kernel::time::Duration;
 use language::edit::{self, Callee, Edit, Evidence, OperationPath, Rewrite, Target, setting};
@@ -11,7 +10,7 @@ use pattern::statistics::{Phase, Statistics};
 
 use crate::editor::graph;
 use crate::model::{Model, Store};
-use crate::quantity::{Delay, Span};
+use crate::quantity::Span;
 use crate::runtime::failure::Reason;
 use crate::text::settings::{FromValue, Settings};
 use crate::text::tree::{Act, Block, Claim, Kind, Operation, Request, Step, Tree};
@@ -416,17 +415,6 @@ impl<'a> Handler<'a> {
     /// Whether one of its steps asks this block.
     pub fn uses(self, name: &str) -> bool {
         self.requests().any(|request| request.block().text == name)
-    }
-}
-
-/// About the longest time that is drawn.
-pub fn longest(delay: Delay) -> Duration {
-    match delay {
-        Delay::Latency(Latency::Fixed(high) | Latency::Uniform(_, high))
-        | Delay::Percentiles(_, high) => high,
-        Delay::Latency(Latency::LongTail(usual))
-        | Delay::Exponential(usual)
-        | Delay::Mixed(usual, _) => usual * 4,
     }
 }
 

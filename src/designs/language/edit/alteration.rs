@@ -20,17 +20,10 @@ pub enum Alteration {
     NoLocks,
     /// Steps of work and waits take no time.
     NoWork,
-    /// The cache is invalidated after the last write of the store, whatever happens before.
-    Invalidation {
-        store: String,
-        cache: String,
-    },
     /// Leases last longer than any run.
     LastingLeases,
-    /// This store is read at its primary.
-    PrimaryReads(String),
-    /// The accesses to these stores, which can be the same, are in one transaction that locks what it will write.
-    Transaction([String; 2]),
+    /// The rewrite of a repair, in each operation to which it applies.
+    Rewrite(Rewrite),
 }
 
 impl Alteration {
@@ -61,22 +54,12 @@ impl Alteration {
                     })
                 })
             }
-            Alteration::Invalidation { store, cache } => steps::rewrite(
-                steps,
-                &Rewrite::Invalidate { store: store.clone(), cache: cache.clone() },
-            )
-            .is_some(),
             Alteration::LastingLeases => in_each_step(steps, |step| {
                 let Act::Lease(_, length, _) = &mut step.act else { return false };
                 *length = Duration::secs(3_600);
                 true
             }),
-            Alteration::PrimaryReads(store) => {
-                steps::rewrite(steps, &Rewrite::Primary { store: store.clone() }).is_some()
-            }
-            Alteration::Transaction(stores) => {
-                steps::rewrite(steps, &Rewrite::Transaction { stores: stores.to_vec() }).is_some()
-            }
+            Alteration::Rewrite(rewrite) => steps::rewrite(steps, rewrite).is_some(),
         }
     }
 }

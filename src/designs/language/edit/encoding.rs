@@ -186,10 +186,11 @@ impl Alteration {
             Alteration::NoLocks => "no-locks".into(),
             Alteration::NoWork => "no-work".into(),
             Alteration::LastingLeases => "lasting-leases".into(),
-            Alteration::Invalidation { store, cache } => format!("invalidation {store} {cache}"),
             Alteration::NoMarker(store) => format!("no-marker {store}"),
-            Alteration::PrimaryReads(store) => format!("primary-reads {store}"),
-            Alteration::Transaction([one, other]) => format!("transaction {one} {other}"),
+            Alteration::Rewrite(rewrite) => {
+                let (key, value) = rewrite.words();
+                format!("{key} {value}")
+            }
         }
     }
 
@@ -201,14 +202,10 @@ impl Alteration {
             ["no-crash"] => Alteration::NoCrash,
             ["no-locks"] => Alteration::NoLocks,
             ["no-work"] => Alteration::NoWork,
-            ["invalidation", store, cache] => {
-                Alteration::Invalidation { store: store.into(), cache: cache.into() }
-            }
             ["lasting-leases"] => Alteration::LastingLeases,
             ["no-marker", store] => Alteration::NoMarker(store.into()),
-            ["primary-reads", store] => Alteration::PrimaryReads(store.into()),
-            ["transaction", one, other] => Alteration::Transaction([one.into(), other.into()]),
-            _ => return None,
+            [key, ref words @ ..] => Alteration::Rewrite(Rewrite::decode(key, &words.join(" "))?),
+            [] => return None,
         })
     }
 }

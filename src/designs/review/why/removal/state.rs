@@ -1,5 +1,6 @@
 //! Takes away what the evidence about events, effects and data shows.
 
+use language::edit::Rewrite;
 use language::keys::{self, key_name};
 use language::limits;
 use language::model::{Commit, Mode};
@@ -213,8 +214,9 @@ fn fresh(block: BlockId, system: &System) -> Option<Removal> {
 /// Lets the caller of an edge access its store, and perhaps another, in one transaction.
 fn transaction(edge: Edge, other: BlockId, system: &System) -> Option<Removal> {
     let stores = [edge.to, other];
-    let alteration = Alteration::Transaction(stores.map(|store| name(store, system).into()));
-    alter(edge.from, alteration, Premise::Transaction(edge.from, stores))
+    let names = stores.iter().map(|store| name(*store, system).into()).collect();
+    let rewrite = Rewrite::Transaction { stores: names };
+    alter(edge.from, Alteration::Rewrite(rewrite), Premise::Transaction(edge.from, stores))
 }
 
 pub fn of_data(data: &Data, case: &Case) -> Options {
@@ -228,19 +230,19 @@ pub fn of_data(data: &Data, case: &Case) -> Options {
             ],
         },
         Data::Lagging { edge, node, .. } => {
-            let reads = Alteration::PrimaryReads(name(edge.to, system).into());
+            let reads = Rewrite::Primary { store: name(edge.to, system).into() };
             vec![
                 fresh(system.block_of(node), system),
-                alter(edge.from, reads, Premise::PrimaryReads(edge)),
+                alter(edge.from, Alteration::Rewrite(reads), Premise::PrimaryReads(edge)),
                 Owner::Block(edge.to).suppose(Premise::PrimaryReads(edge), keys::READS, "primary"),
             ]
         }
         Data::StaleEntry { node, .. } => vec![fresh(system.block_of(node), system)],
         Data::EarlyInvalidation { edge, store, .. } => {
-            let late = Alteration::Invalidation {
+            let late = Alteration::Rewrite(Rewrite::Invalidate {
                 store: name(store, system).into(),
                 cache: name(edge.to, system).into(),
-            };
+            });
             vec![alter(edge.from, late, Premise::LateInvalidation(edge)), fresh(edge.to, system)]
         }
         Data::Expired { edge, .. } => {

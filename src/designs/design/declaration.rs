@@ -177,8 +177,8 @@ fn prefixes(model: &Model) -> Vec<String> {
 }
 
 fn rows(block: &Block) -> u8 {
-    let instructions = block.operations.iter().flat_map(|operation| &operation.program);
-    let facts = instructions
+    let facts = block
+        .steps()
         .filter_map(|it| if let Instruction::Fact(fact, _) = it { Some(*fact) } else { None });
     let facts = facts.collect::<BTreeSet<_>>().len().min(6) as u8;
     match block.kind {

@@ -90,10 +90,7 @@ fn of_block(scope: &Scope, block: &Block, settings: &Settings, key: &str) -> Opt
 }
 
 fn is_looked_up(scope: &Scope, cache: &Block) -> bool {
-    let operations = scope.blocks.iter().flat_map(|block| &block.operations);
-    operations.flat_map(|operation| &operation.program).any(|instruction| {
-        matches!(instruction, Instruction::Call(call) if call.via.is_some_and(|edge| cache.callers.contains(&edge)))
-    })
+    cache.lookups(&scope.blocks).next().is_some()
 }
 
 /// What the steps of the design ask along an edge.
@@ -181,8 +178,7 @@ fn of_edge(
 }
 
 fn can_crash(block: &Block) -> bool {
-    let mut steps = block.operations.iter().flat_map(|operation| &operation.program);
-    steps.any(|step| matches!(step, Instruction::Crash))
+    block.steps().any(|step| matches!(step, Instruction::Crash))
 }
 
 /// Whether the callee has several nodes, and leaves the caller no choice among them.

@@ -245,16 +245,19 @@ impl Block {
                 && request.key.constant == 0
                 && (call.into.is_none() || matches!(request.query, Query::Read(_)))
         };
-        let operations = blocks.iter().flat_map(|block| &block.operations);
-        let mut lookups = operations
-            .flat_map(|operation| &operation.program)
-            .filter_map(|step| match step {
-                Instruction::Call(call) => Some(&**call),
-                _ => None,
-            })
-            .filter(|call| call.via.is_some_and(|edge| self.callers.contains(&edge)))
-            .peekable();
+        let mut lookups = self.lookups(blocks).peekable();
         lookups.peek().is_some() && lookups.all(is_known)
+    }
+
+    /// The calls of these blocks that ask it first, as their cache.
+    fn lookups<'a>(&'a self, blocks: &'a [Block]) -> impl Iterator<Item = &'a Call> {
+        let calls = blocks.iter().flat_map(Block::steps).filter_map(Instruction::call);
+        calls.filter(|call| call.via.is_some_and(|edge| self.callers.contains(&edge)))
+    }
+
+    /// The steps of all its operations.
+    pub fn steps(&self) -> impl Iterator<Item = &Instruction> {
+        self.operations.iter().flat_map(|operation| &operation.program)
     }
 
     /// Its node with this index.

@@ -48,6 +48,16 @@ pub enum Instruction {
     Crash,
 }
 
+impl Instruction {
+    /// The call that it makes and waits for.
+    pub fn call(&self) -> Option<&Call> {
+        match self {
+            Instruction::Call(call) => Some(call),
+            _ => None,
+        }
+    }
+}
+
 /// Requests that are sent at the same time, and awaited.
 #[derive(Debug)]
 pub struct Call {

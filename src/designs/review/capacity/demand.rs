@@ -15,7 +15,7 @@ use scenario::limits;
 use serde::{Deserialize, Serialize};
 
 use super::load::{Workload, scale};
-use super::order::{WarmRun, calls, schedule, stops};
+use super::order::{WarmRun, awaited, schedule, stops};
 use super::resource::{Place, ResourceId, ResourceKind};
 
 /// How long the traced requests may take to end.
@@ -410,7 +410,7 @@ fn holds_write_locks(store: &Store) -> bool {
 
 /// Whether a step locks a row of a store in shared mode, which its span does not say.
 fn has_shared_locks(model: &Model, store: BlockId) -> bool {
-    calls(model).flat_map(|call| &call.requests).any(|request| {
+    awaited(model).any(|request| {
         matches!(request.query, Query::Lock { is_shared: true })
             && model.edge(request.edge).to == store
     })

@@ -5,7 +5,7 @@ use kernel::ids::{NodeId, Seed};
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
 use language::keys::key_name;
-use language::model::{Block, Call, Instruction, Kind, Model, Query};
+use language::model::{Block, Kind, Model, Operation, Query, Request};
 use language::quantity::Rate;
 use run::Sim;
 use scenario::Scenario;
@@ -15,7 +15,6 @@ use super::demand::Profile;
 use super::load::{Level, StreamKind, Workload, scale, set};
 use super::outcomes::Share;
 use super::{burst, outage, steady};
-use crate::faults::timers;
 use crate::trial;
 
 /// The steps in which open loads rise to their rates, so that cold caches are not overrun.
@@ -211,18 +210,15 @@ fn prepared(workload: &Workload, order: &Order) -> Result<Scenario, String> {
 
 /// Whether a cache has entries that only a run can fill.
 fn needs_filling(model: &Model, cache: &Block) -> bool {
-    let mut requests = calls(model).flat_map(|call| &call.requests);
     !model.can_start_warm(cache)
-        || requests.any(|request| {
+        || awaited(model).any(|request| {
             matches!(request.query, Query::Get) && cache.callers.contains(&request.edge)
         })
 }
 
-pub(super) fn calls(model: &Model) -> impl Iterator<Item = &Call> {
-    model.blocks.iter().flat_map(timers::steps).filter_map(|step| match step {
-        Instruction::Call(call) => Some(&**call),
-        _ => None,
-    })
+/// The requests that the steps of a design send and wait for.
+pub(super) fn awaited(model: &Model) -> impl Iterator<Item = &Request> {
+    model.blocks.iter().flat_map(|block| &block.operations).flat_map(Operation::awaited)
 }
 
 /// How long the load needs to fill the caches.

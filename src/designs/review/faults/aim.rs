@@ -61,8 +61,8 @@ impl Plan {
         let Kind::Service(service) = &block.kind else { return None };
         self.survey.parts[index].onset?;
 
-        let mut requests = timers::steps(block).flat_map(timers::requests);
-        if timers::steps(block).any(|step| matches!(step, Instruction::Acquire(..))) {
+        let mut requests = block.steps().flat_map(timers::requests);
+        if block.steps().any(|step| matches!(step, Instruction::Acquire(..))) {
             Some(Grip::Grant(OperationKind::Acquire))
         } else if timers::lease(&self.model, block).is_some() {
             Some(Grip::Grant(OperationKind::Put))

@@ -262,7 +262,7 @@ impl Plan {
         let is_call = |edge: &Edge| edge.call.is_some();
         let blocks =
             reached(&self.model, id, &is_call).into_iter().map(|block| self.model.block(block));
-        let steps = blocks.flat_map(timers::steps).filter_map(|step| match step {
+        let steps = blocks.flat_map(|block| block.steps()).filter_map(|step| match step {
             Instruction::Work(delay) | Instruction::Wait(delay) => Some(delay.allowance()),
             _ => None,
         });

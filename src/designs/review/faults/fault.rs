@@ -385,7 +385,7 @@ fn sides(model: &Model, survey: &Survey, leader: NodeId) -> Vec<Vec<NodeId>> {
     let block = model.block_of(leader);
     let rank = |id: &&model::EdgeId| {
         let edge = model.edge(**id);
-        let mut requests = timers::steps(model.block(edge.from)).flat_map(timers::requests);
+        let mut requests = model.block(edge.from).steps().flat_map(timers::requests);
         let writes = requests.any(|request| {
             request.edge == **id && matches!(request.query, Query::Write(_) | Query::Publish(..))
         });

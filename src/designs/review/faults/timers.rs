@@ -43,11 +43,11 @@ pub fn session(model: &Model, block: &Block) -> Option<Duration> {
 
 /// The longest lease that a block takes. An entry that it inserts into a cache is one too, as with `SET NX`.
 pub fn lease(model: &Model, block: &Block) -> Option<Duration> {
-    let leases = steps(block).filter_map(|step| match step {
+    let leases = block.steps().filter_map(|step| match step {
         Instruction::Acquire(_, _, length) => Some(*length),
         _ => None,
     });
-    let entries = steps(block).flat_map(requests).filter_map(|request| {
+    let entries = block.steps().flat_map(requests).filter_map(|request| {
         match (&request.query, &model.block(model.edge(request.edge).to).kind) {
             (Query::Set(Verb::Insert, _), Kind::Cache(cache)) => Some(cache.ttl.allowance()),
             _ => None,
@@ -129,10 +129,6 @@ pub fn inbound<'a>(model: &'a Model, block: &'a Block) -> impl Iterator<Item = &
 
 pub fn outbound<'a>(model: &'a Model, block: &'a Block) -> impl Iterator<Item = &'a Edge> {
     block.edges.iter().map(|edge| model.edge(*edge))
-}
-
-pub fn steps(block: &Block) -> impl Iterator<Item = &Instruction> {
-    block.operations.iter().flat_map(|operation| &operation.program)
 }
 
 pub fn requests(step: &Instruction) -> &[Request] {

@@ -76,7 +76,7 @@ fn finishers(plan: &Plan, property: usize) -> Vec<usize> {
 
 /// Whether a block has a step with one of these facts.
 pub fn states(block: &Block, facts: &[FactId]) -> bool {
-    let in_steps = timers::steps(block).filter_map(|step| match step {
+    let in_steps = block.steps().filter_map(|step| match step {
         Instruction::Fact(fact, _) => Some(fact),
         _ => None,
     });

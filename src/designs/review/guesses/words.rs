@@ -2,7 +2,7 @@
 
 use kernel::prose::{count, exact_duration, list_at_most};
 use language::assumptions::{Answer, Aspect, Aspects};
-use language::model::{CallMode, Instruction, Kind, Model, Operation};
+use language::model::{CallMode, Kind, Model, Operation};
 use language::quantity::Span;
 
 use super::case::{Case, Standing};
@@ -167,10 +167,7 @@ pub fn clause(plan: &Plan, guess: Guess) -> String {
 fn calling_operation(model: &Model, guess: Guess) -> Option<String> {
     let caller = &model.blocks[guess.caller?];
     let calls = |operation: &&Operation| {
-        operation.program.iter().any(|instruction| {
-            matches!(instruction, Instruction::Call(call)
-                if call.requests.iter().any(|request| usize::from(model.edge(request.edge).to) == guess.block))
-        })
+        operation.awaited().any(|request| usize::from(model.edge(request.edge).to) == guess.block)
     };
     match caller.operations.iter().filter(calls).collect::<Vec<_>>()[..] {
         [only] if caller.operations.len() > 1 && only.consumer.is_none() => {

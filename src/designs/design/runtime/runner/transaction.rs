@@ -76,10 +76,8 @@ impl Transaction {
         let id = TransactionId { coordinator: cx.me(), serial: cx.next_serial() };
         // If a sweep makes one of its writes too, the first such write gives it the key.
         let steps = &task.declared(cx).program[task.address.into()..end.into()];
-        let mut requests = steps.iter().flat_map(|step| match step {
-            Instruction::Call(call) => &call.requests[..],
-            _ => &[],
-        });
+        let mut requests =
+            steps.iter().filter_map(Instruction::call).flat_map(|call| &call.requests);
         let shared = requests
             .find(|request| request.shared.is_some() && matches!(request.query, Query::Write(_)));
         let origin = shared.map_or(task.origin_of(0), |write| task.origin_of_request(write, 0));

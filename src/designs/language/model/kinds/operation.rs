@@ -1,11 +1,10 @@
 //! The settings of an operation, with their defaults filled in.
 
-use crate::model::{Query, Request};
 use kernel::time::Duration;
 
 use super::Reliability;
 use crate::keys;
-use crate::model::{EdgeId, FactId, Instruction};
+use crate::model::{EdgeId, FactId, Instruction, Query, Request};
 use crate::quantity::Delay;
 use crate::text::settings::Settings;
 
@@ -49,13 +48,14 @@ pub struct Consumer {
 }
 
 impl Operation {
+    /// The requests that its steps send and wait for.
+    pub fn awaited(&self) -> impl Iterator<Item = &Request> {
+        self.program.iter().filter_map(Instruction::call).flat_map(|call| &call.requests)
+    }
+
     /// Its calls that may change something. A fact beside those only names what they have done.
     pub fn changes(&self) -> impl Iterator<Item = &Request> {
-        let requests = self.program.iter().flat_map(|step| match step {
-            Instruction::Call(call) => &call.requests[..],
-            _ => &[],
-        });
-        requests.filter(|request| {
+        self.awaited().filter(|request| {
             matches!(request.query, Query::Operation(..) | Query::Write(_) | Query::Publish(..))
         })
     }

@@ -8,7 +8,7 @@ use kernel::time::Duration;
 use language::assumptions::Aspect;
 use language::keys::{self, key_name};
 use language::model::{
-    BlockId, CallMode, Edge, FailureClass, Instruction, Kind, Model, Operation, Query, RetryTo,
+    BlockId, CallMode, Edge, FailureClass, Kind, Model, Operation, Query, RetryTo,
 };
 
 use super::{Evidence, Harm, Rule};
@@ -73,11 +73,7 @@ pub(super) fn requests<'a>(
     model: &'a Model,
     operation: &'a Operation,
 ) -> impl Iterator<Item = (&'a Edge, Site)> {
-    let requests = operation.program.iter().flat_map(|instruction| match instruction {
-        Instruction::Call(call) => &call.requests[..],
-        _ => &[],
-    });
-    requests.map(|request| {
+    operation.awaited().map(|request| {
         let edge = model.edge(request.edge);
         let called =
             if let Query::Operation(index, _) = request.query { Some(index) } else { None };

@@ -176,7 +176,7 @@ fn is_left_alone(block: BlockId, case: &Case) -> bool {
 
 /// A fault of the block would undo this input, and recovery is judged differently while one is in force.
 fn latency(block: BlockId, operation: Option<String>, case: &Case) -> Option<Removal> {
-    let mut steps = case.system.model.blocks[block].operations.iter().flat_map(|own| &own.program);
+    let mut steps = case.system.model.blocks[block].steps();
     let only_works = !steps.any(|step| matches!(step, Instruction::Wait(_)));
     (is_left_alone(block, case)
         && only_works

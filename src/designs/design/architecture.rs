@@ -4,7 +4,7 @@ use kernel::ids::NodeId;
 use pattern::architecture::{self, Architecture, Edge, Region};
 use pattern::language::Group;
 
-use crate::model::{Block, Instruction, Kind, Model};
+use crate::model::{Block, Kind, Model};
 
 /// The declared blocks, and the edges between them.
 pub fn describe(model: &Model) -> Architecture {
@@ -38,11 +38,7 @@ fn block(model: &Model, block: &Block) -> architecture::Block {
     let callees = block.edges.iter().map(|edge| model.block(model.edge(*edge).to));
     let auxiliary: Vec<NodeId> =
         callees.filter(|it| it.is_implied()).flat_map(Block::ids).collect();
-    let first = block.operations.first().and_then(|it| it.program.first());
-    let latency = match first {
-        Some(Instruction::Work(delay) | Instruction::Wait(delay)) => Some(delay.to_string()),
-        _ => None,
-    };
+    let latency = block.latency().filter(|_| kind == architecture::Kind::External);
     architecture::Block {
         name: block.name.clone(),
         label: block.label.as_ref().unwrap_or(&block.name).clone(),
@@ -50,6 +46,6 @@ fn block(model: &Model, block: &Block) -> architecture::Block {
         nodes: block.nodes.clone(),
         auxiliary,
         shards,
-        latency: latency.filter(|_| kind == architecture::Kind::External),
+        latency: latency.map(|delay| delay.to_string()),
     }
 }

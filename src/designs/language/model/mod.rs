@@ -38,7 +38,7 @@ use crate::assumptions::{Aspect, Aspects};
 use crate::decisions::Decision;
 use crate::origins::Origins;
 use crate::promises::PromiseId;
-use crate::quantity::Pin;
+use crate::quantity::{Delay, Pin};
 use crate::text::tree::Tree;
 
 /// The index of a block, which is also its role in the run.
@@ -258,6 +258,14 @@ impl Block {
     /// The steps of all its operations.
     pub fn steps(&self) -> impl Iterator<Item = &Instruction> {
         self.operations.iter().flat_map(|operation| &operation.program)
+    }
+
+    /// The time that it begins its first operation with, which is how an external declares its latency.
+    pub fn latency(&self) -> Option<Delay> {
+        match self.operations.first()?.program.first()? {
+            Instruction::Work(delay) | Instruction::Wait(delay) => Some(*delay),
+            _ => None,
+        }
     }
 
     /// Its node with this index.

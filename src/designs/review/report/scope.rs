@@ -2,7 +2,7 @@
 
 use kernel::prose::{count, exact_duration, list, number, rate, time, with_full_stop};
 use kernel::time::Time;
-use language::model::{Arrivals, Block, Instruction, Kind, Model};
+use language::model::{Arrivals, Block, Kind, Model};
 use language::promises::PromiseId;
 use language::quantity::{Delay, delay_in_words};
 use pattern::architecture;
@@ -102,12 +102,8 @@ pub(super) fn assumptions(results: &Results) -> Vec<String> {
 
 /// `None` for an external that spends its time in its steps.
 fn base_latency(block: &Block) -> Option<String> {
-    match block.operations.first()?.program.first()? {
-        Instruction::Work(delay) | Instruction::Wait(delay) if *delay != Delay::NONE => {
-            Some(format!("{} ({})", block.name, delay_in_words(*delay)))
-        }
-        _ => None,
-    }
+    let delay = block.latency().filter(|delay| *delay != Delay::NONE)?;
+    Some(format!("{} ({})", block.name, delay_in_words(delay)))
 }
 
 /// The traffic of each load: `20/s from buyers`.

@@ -6,7 +6,7 @@ use kernel::ids::NodeId;
 use kernel::prose::{count, duration};
 use kernel::time::Duration;
 use language::input::{self, Input};
-use language::model::{Arrivals, Instruction};
+use language::model::Arrivals;
 use language::quantity::Delay;
 use language::step_fault::{Mishap, StepFault};
 use pattern::architecture::Kind as Block;
@@ -176,9 +176,7 @@ impl Writer<'_> {
 
     /// The latency that an external dependency declares. Other blocks take as long as their steps do.
     fn usual_latency(&self, block: usize) -> Option<String> {
-        let first = self.system.model.blocks[block].operations.first()?.program.first()?;
-        let (Instruction::Work(latency) | Instruction::Wait(latency)) = first else { return None };
-        match *latency {
+        match self.system.model.blocks[block].latency()? {
             _ if self.system.kind(block) != Block::External => None,
             Delay::Latency(Latency::Fixed(Duration::ZERO)) => None,
             Delay::Latency(Latency::LongTail(median)) => Some(duration(median)),

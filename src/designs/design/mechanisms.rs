@@ -86,16 +86,6 @@ impl Nodes<'_> {
         moves.max_by_key(|taken| taken.at)
     }
 
-    /// The nodes that elect one leader among themselves.
-    fn shard_of(&self, node: NodeId) -> impl Iterator<Item = NodeId> + use<> {
-        let size = match &self.block.kind {
-            Kind::Store(store) => store.replicas,
-            _ => self.block.node_count(),
-        };
-        let first = node.0 - self.block.index_of(node) % size;
-        (first..first + size).map(NodeId)
-    }
-
     fn roles(&self) -> Option<Machine> {
         use ReplicaState::{Deposed, Primary, Standby};
 
@@ -114,7 +104,7 @@ impl Nodes<'_> {
         // The time of the first promotion in a higher term than the node's own last one.
         let replaced_at = |node: NodeId| {
             let own = self.meters(node).promotion.map_or(0, |(term, _)| term);
-            let later = self.shard_of(node).filter_map(|other| {
+            let later = self.block.peers(node).filter_map(|other| {
                 let (term, at) = self.meters(other).promotion?;
                 (term > own).then(|| self.true_time(other, at))
             });
@@ -219,7 +209,7 @@ impl Nodes<'_> {
             // Of equal replicas, the primary has the shortest outbox, because it tells the others later.
             let rank =
                 |other: &NodeId| (progress(*other), self.state(*other).and_then(State::leads));
-            let freshest = self.shard_of(node).max_by_key(rank).unwrap_or(node);
+            let freshest = self.block.peers(node).max_by_key(rank).unwrap_or(node);
             let ((term, index), (newest_term, newest_index)) = (progress(node), progress(freshest));
             mechanisms.entries = mechanisms.entries.max(index);
             if node == freshest {

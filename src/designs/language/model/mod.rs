@@ -294,6 +294,12 @@ impl Block {
         }
     }
 
+    /// The nodes that hold the same data or do the same work as one of its nodes, with that.
+    pub fn peers(&self, node: NodeId) -> impl Iterator<Item = NodeId> + use<> {
+        let first = node.0 - self.index_of(node) % self.replicas();
+        (first..first + self.replicas()).map(NodeId)
+    }
+
     /// The shard that has a key.
     pub fn shard_of(&self, key: Key) -> u16 {
         use common::placement::{hash, modulo};

@@ -110,9 +110,7 @@ impl System {
 
     /// The nodes that hold the same data or do the same work as a node, with that.
     pub fn peers(&self, node: NodeId) -> impl Iterator<Item = NodeId> + use<> {
-        let block = self.model.block_of(node);
-        let first = node.0 - block.index_of(node) % block.replicas();
-        (first..first + block.replicas()).map(NodeId)
+        self.model.block_of(node).peers(node)
     }
 
     /// Whether one of the replicas of a block leads, and another can take over.

@@ -12,7 +12,7 @@ use std::fmt;
 use kernel::time::Duration;
 
 use crate::model;
-use crate::text::tree::{self, Claim, Tree};
+use crate::text::tree::{Claim, Tree};
 use crate::text::{self, print};
 
 /// How long after the last action the success rate has to be back, unless the design says otherwise.
@@ -96,30 +96,16 @@ fn parse(statements: &[String]) -> Tree {
     text::parse(&lines, &[]).0
 }
 
-/// The id of each statement of a promise.
-fn written_ids(tree: &Tree) -> Vec<PromiseId> {
-    let mut others = 0;
-    let id = |promise: &tree::Promise| match promise.claim {
-        Claim::Recovers(_) => PromiseId::RECOVERY,
-        _ => {
-            others += 1;
-            PromiseId(others)
-        }
-    };
-    tree.promises.iter().map(id).collect()
-}
-
 fn numbered(tree: &Tree) -> Vec<Promise> {
     let claim = Claim::Recovers(DEFAULT_RECOVERY);
     let mut all = vec![Promise { id: PromiseId::RECOVERY, claim, position: None }];
 
-    for (position, id) in written_ids(tree).into_iter().enumerate() {
-        let claim = tree.promises[position].claim.clone();
-        let promise = Promise { id, claim, position: Some(position) };
-        match id {
+    for (position, written) in tree.promises.iter().enumerate() {
+        let promise = |id| Promise { id, claim: written.claim.clone(), position: Some(position) };
+        match written.claim {
             // Of several times for recovery, the last one counts.
-            PromiseId::RECOVERY => all[id.0] = promise,
-            _ => all.push(promise),
+            Claim::Recovers(_) => all[PromiseId::RECOVERY.0] = promise(PromiseId::RECOVERY),
+            _ => all.push(promise(PromiseId(all.len()))),
         }
     }
     all

@@ -158,29 +158,6 @@ fn values_read(operation: &Operation) -> Vec<(&Value, &Value)> {
 pub struct Anomaly {
     /// Its name in the literature.
     pub name: &'static str,
-    /// The indexes of the operations involved, in the order in which the template refers to them.
+    /// The indexes of the operations involved: the missed write, those that link it to the read, and the read.
     pub blame: Vec<usize>,
-    /// The template of the message. `{0}` stands for the first operation, `{1}` for the second, and
-    /// so on.
-    pub template: &'static str,
-}
-
-impl Anomaly {
-    /// Formats the message. `called` gives the name of a process.
-    pub fn sentence(&self, history: &[Operation], called: impl Fn(u64) -> String) -> String {
-        let describe = |index: &usize| {
-            let operation = &history[*index];
-            let key = match &operation.key {
-                Value::Nil => String::new(),
-                key => format!(" of {key}"),
-            };
-            format!("{operation}{key} by {}", called(operation.process))
-        };
-        let words: Vec<String> = self.blame.iter().map(describe).collect();
-        let mut sentence = self.template.to_string();
-        for (position, words) in words.iter().enumerate() {
-            sentence = sentence.replace(&format!("{{{position}}}"), words);
-        }
-        sentence
-    }
 }

@@ -240,19 +240,11 @@ fn in_order(operations: impl IntoIterator<Item = Operation>) -> Vec<Operation> {
     timed.map(|(at, it)| Operation { invoked: 2 * at, returned: 2 * at + 1, ..it }).collect()
 }
 
-/// The name of the anomaly and its description.
-fn anomaly(history: &[Operation], found: Result<(), Anomaly>) -> (&'static str, String) {
-    let anomaly = found.expect_err("there is one");
-    (anomaly.name, anomaly.sentence(history, |process| format!("c{process}")))
-}
-
 #[test]
 fn a_profile_edit_that_vanishes_is_no_reading_of_own_writes() {
     let history = in_order([write(0, 1), write(0, 2), read(0, 1)]);
-    assert_eq!(
-        anomaly(&history, judge(Guarantee::ReadYourWrites, &history)),
-        ("read your writes", "write 2 of x by c0 is missing from read 1 of x by c0".into())
-    );
+    let anomaly = Anomaly { name: "read your writes", blame: vec![1, 2] };
+    assert_eq!(judge(Guarantee::ReadYourWrites, &history), Err(anomaly));
     assert_eq!(judge(Guarantee::MonotonicReads, &history), Ok(()));
 }
 

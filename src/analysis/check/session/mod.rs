@@ -45,15 +45,6 @@ impl Guarantee {
             Guarantee::WritesFollowReads => "writes follow reads",
         }
     }
-
-    fn template(self) -> &'static str {
-        match self {
-            Guarantee::ReadYourWrites => "{0} is missing from {1}",
-            Guarantee::MonotonicReads => "{0}, which {1} shows, is missing from {2}",
-            Guarantee::MonotonicWrites => "{2} shows {1} without {0}",
-            Guarantee::WritesFollowReads => "{3} shows {2} without {0}, which {1} had shown",
-        }
-    }
 }
 
 /// Checks a history, and returns the anomaly whose read was invoked first. `older` says whether the
@@ -71,11 +62,7 @@ pub fn check_history(
                 {
                     blame.insert(0, history.writes[write].operation);
                     blame.push(index);
-                    return Err(Anomaly {
-                        name: guarantee.name(),
-                        blame,
-                        template: guarantee.template(),
-                    });
+                    return Err(Anomaly { name: guarantee.name(), blame });
                 }
             }
         }

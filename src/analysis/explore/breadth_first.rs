@@ -49,23 +49,22 @@ pub fn explore<M: Model>(
     mut watch: impl FnMut(Progress),
 ) -> Explored<M> {
     let mut search = BreadthFirstSearch::begin(model);
-    let mut level = match search.initial() {
-        Ok(level) => level,
-        Err(found) => return search.end(found),
-    };
-    loop {
+    let mut next = search.initial();
+    let ending = loop {
+        let level = match next {
+            Ok(level) => level,
+            Err(reason) => break reason,
+        };
         watch(search.progress);
         if search.progress.waiting == 0 {
-            return search.end(Stop::Nothing(StopReason::Exhausted));
+            break StopReason::Exhausted;
         }
         if search.progress.depth > bounds.steps {
-            return search.end(Stop::Nothing(StopReason::StepLimit));
+            break StopReason::StepLimit;
         }
-        level = match search.expand(level, bounds) {
-            Ok(next) => next,
-            Err(found) => return search.end(found),
-        };
-    }
+        next = search.expand(level, bounds);
+    };
+    Explored { progress: search.progress, ending }
 }
 
 /// An exploration in progress.
@@ -76,13 +75,6 @@ struct BreadthFirstSearch<'m, M: Model> {
     progress: Progress,
     /// Whether the states of the next level will be expanded, and so have to be kept.
     keeps: bool,
-}
-
-/// A reason to end the exploration.
-enum Stop<M: Model> {
-    Nothing(StopReason<M>),
-    /// The last state found violates this property.
-    Broken(&'static str),
 }
 
 /// A successor that was not visited in earlier batches.
@@ -116,7 +108,7 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
         }
     }
 
-    fn initial(&mut self) -> Result<Vec<M::State>, Stop<M>> {
+    fn initial(&mut self) -> Result<Vec<M::State>, StopReason<M>> {
         let mut level = Vec::new();
         for (choice, state) in (0..).zip(self.model.initial()) {
             self.progress.generated += 1;
@@ -131,7 +123,11 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
     }
 
     /// Computes the next level.
-    fn expand(&mut self, level: Vec<M::State>, bounds: Bounds) -> Result<Vec<M::State>, Stop<M>> {
+    fn expand(
+        &mut self,
+        level: Vec<M::State>,
+        bounds: Bounds,
+    ) -> Result<Vec<M::State>, StopReason<M>> {
         let mut next = Vec::new();
         let (mut id, first) = (self.predecessors.len() - level.len(), self.progress.distinct);
         // The states of the last level are checked but not expanded, so they are not kept.
@@ -177,7 +173,7 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
         first: usize,
         bounds: Bounds,
         next: &mut Vec<M::State>,
-    ) -> Result<usize, Stop<M>> {
+    ) -> Result<usize, StopReason<M>> {
         let mut candidates = part.candidates.into_iter();
         let mut id = first;
         for (successors, count) in part.counts {
@@ -195,37 +191,24 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
             id += 1;
             // Not after each batch, whose size depends on the number of threads.
             if self.progress.distinct > bounds.states {
-                return Err(Stop::Nothing(StopReason::StateLimit));
+                return Err(StopReason::StateLimit);
             }
         }
         Ok(id)
     }
 
     /// Adds a new state to its level, unless it violates a property.
-    fn admit(&mut self, state: M::State, level: &mut Vec<M::State>) -> Result<(), Stop<M>> {
+    fn admit(&mut self, state: M::State, level: &mut Vec<M::State>) -> Result<(), StopReason<M>> {
         self.progress.distinct += 1;
         self.progress.bytes = self.visited.bytes() + self.predecessors.bytes();
-        match self.model.broken(&state) {
-            None => {
-                if self.keeps {
-                    level.push(state);
-                }
-                Ok(())
-            }
-            Some(property) => Err(Stop::Broken(property)),
+        if let Some(property) = self.model.broken(&state) {
+            let (steps, state) = self.predecessors.path_to(self.model, self.predecessors.len() - 1);
+            return Err(StopReason::Violated(ErrorTrace { property, steps, state }));
         }
-    }
-
-    fn end(self, found: Stop<M>) -> Explored<M> {
-        let ending = match found {
-            Stop::Nothing(ending) => ending,
-            Stop::Broken(property) => {
-                let (steps, state) =
-                    self.predecessors.path_to(self.model, self.predecessors.len() - 1);
-                StopReason::Violated(ErrorTrace { property, steps, state })
-            }
-        };
-        Explored { progress: self.progress, ending }
+        if self.keeps {
+            level.push(state);
+        }
+        Ok(())
     }
 }
 

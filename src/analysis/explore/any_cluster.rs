@@ -124,7 +124,7 @@ fn node_steps(handlers: &dyn Handlers, now: &AnyConfiguration, id: NodeId, each:
     let terms = handlers.terms();
     let machine = &now.machines[id.index()];
     let after = |stimulus| {
-        let mut next = now.fork();
+        let mut next = now.clone();
         handlers.handle(&mut next, id, stimulus);
         next
     };
@@ -149,7 +149,7 @@ fn node_steps(handlers: &dyn Handlers, now: &AnyConfiguration, id: NodeId, each:
 
     let role = &handlers.info().roles[usize::from(terms.config.roles[id.index()])];
     if role.fails && now.left.crashes > 0 {
-        let mut next = now.fork();
+        let mut next = now.clone();
         next.left.crashes -= 1;
         handlers.crash(&mut next, id);
         each(Step::Crash(id), next);
@@ -165,7 +165,7 @@ fn message_steps(
 ) {
     let flight @ AnyFlight { id, msg, .. } = &now.flights[index];
     let without_message = || {
-        let mut next = now.fork();
+        let mut next = now.clone();
         next.flights.remove(index);
         next
     };
@@ -185,7 +185,7 @@ fn message_steps(
     if now.left.duplicates > 0
         && let Some(copy) = flight.copies.checked_add(1)
     {
-        let mut next = now.fork();
+        let mut next = now.clone();
         next.left.duplicates -= 1;
         next.launch(AnyFlight { id: MessageId { copy, ..*id }, ..flight.clone() });
         // The kernel numbers the copies of a message in turn, so each has to know the last number.

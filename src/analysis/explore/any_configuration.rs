@@ -10,7 +10,8 @@ use kernel::ids::{MessageId, NodeId, Numbers};
 use pattern::Pattern;
 use run::exploration::Budget;
 
-/// A configuration of any pattern's cluster.
+/// A configuration of any pattern's cluster. Its clones share all nodes and messages.
+#[derive(Clone)]
 pub struct AnyConfiguration {
     pub(crate) machines: Box<[Arc<dyn AnyMachine>]>,
     /// Sorted by [`flight_order`].
@@ -64,17 +65,6 @@ impl AnyConfiguration {
     /// The number of messages in flight.
     pub fn in_flight(&self) -> usize {
         self.flights.len()
-    }
-
-    /// A copy that shares all nodes and messages.
-    pub(crate) fn fork(&self) -> AnyConfiguration {
-        AnyConfiguration {
-            machines: self.machines.clone(),
-            flights: self.flights.clone(),
-            memory: Arc::clone(&self.memory),
-            broken: self.broken.clone(),
-            ..*self
-        }
     }
 
     pub(crate) fn launch(&mut self, flight: AnyFlight) {

@@ -13,11 +13,9 @@ use kernel::demand::Demand;
 use kernel::ids::{NodeId, Seed};
 use pattern::declare::TimerKind;
 use pattern::handler::Handled;
+use run::condition::DIAGRAMS;
 use run::entry::Setup;
 use run::exploration::{Budget, ExplorationOptions};
-
-/// The id of the implicit property that nodes follow their state diagrams and keep their invariants.
-const DIAGRAMS: &str = "state-diagram";
 
 pub(crate) struct Terms {
     pub config: Config,

@@ -6,7 +6,7 @@ use super::diagnostics::Errors;
 use super::network::{Migration, rename_places};
 use super::script::Context;
 use super::timed::{Grammar, check_input};
-use super::{Note, Scenario, VERSION, limits, line, places, sides, statements};
+use super::{Note, Scenario, VERSION, limits, line, notes, places, sides, statements};
 use kernel::action::{Action, Link, Timed};
 use kernel::ids::{MessageId, Names, NodeId};
 use kernel::order::by_key;
@@ -56,7 +56,7 @@ impl Scenario {
 
     /// Moves an action, by its index, to another time, after all others of that time.
     pub fn retime(&mut self, index: usize, at: Time) -> Result<(), String> {
-        within_limits(at, 0, 1, "actions")?;
+        limits::check_time(at)?;
         // Otherwise the list has changed since it was shown.
         if index < self.setup.actions.len() {
             let mut stored = places::stored(self);
@@ -73,10 +73,7 @@ impl Scenario {
     /// Adds a note, after all others of the same time.
     pub fn note(&mut self, at: Time, node: Option<NodeId>, text: &str) -> Result<(), String> {
         within_limits(at, self.listed().1, limits::NOTES, "notes")?;
-        let text = syntax::plain(text, limits::NOTE_CHARS)?;
-        if text.is_empty() {
-            return Err("A note cannot be empty".into());
-        }
+        let text = notes::note_text(text)?;
         let index = self.notes.partition_point(|note| note.at <= at);
         self.notes.insert(index, Note { at, node, text });
         self.until = self.until.max(at);
@@ -238,9 +235,7 @@ impl Scenario {
 }
 
 fn within_limits(at: Time, count: usize, limit: usize, what: &str) -> Result<(), String> {
-    if at > limits::UNTIL {
-        return Err(format!("A run is at most {} long", limits::UNTIL));
-    }
+    limits::check_time(at)?;
     if count >= limit {
         return Err(format!("A scenario has at most {limit} {what}"));
     }

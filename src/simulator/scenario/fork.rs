@@ -166,9 +166,7 @@ impl Scenario {
         if self.branches.len() >= limit {
             return Err(format!("A scenario has at most {limit} branches"));
         }
-        if from > limits::UNTIL {
-            return Err(format!("A run is at most {} long", limits::UNTIL));
-        }
+        limits::check_time(from)?;
         let name = self.valid_branch_name(name, None)?;
         let mut changed = self.clone();
         changed.branches.push(Branch { name, from, scenario });

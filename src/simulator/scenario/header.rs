@@ -431,8 +431,6 @@ fn read_network(words: &mut Tokens, before: LinkSettings) -> Result<LinkSettings
 /// Parses a time within the maximum length of a run.
 pub fn read_time(word: Token) -> Result<Time, SyntaxError> {
     let time: Time = word.parse()?;
-    if time > limits::UNTIL {
-        return Err(word.mistake(format!("A run is at most {} long", limits::UNTIL)));
-    }
+    limits::check_time(time).map_err(|message| word.mistake(message))?;
     Ok(time)
 }

@@ -196,6 +196,11 @@ pub mod limits {
     pub const QUESTIONS: usize = 30;
     /// The maximum length of a run.
     pub const UNTIL: Time = Time(3_600_000_000);
+
+    /// Fails for a time after the end of the longest run.
+    pub(crate) fn check_time(at: Time) -> Result<(), String> {
+        if at > UNTIL { Err(format!("A run is at most {UNTIL} long")) } else { Ok(()) }
+    }
 }
 
 impl Scenario {

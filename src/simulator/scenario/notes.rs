@@ -28,7 +28,7 @@ impl Scenario {
                 it.take_note(branch, index)?;
                 return it.put_note(branch, note);
             }
-            let new = Note { text: note_text(&note)?, ..note };
+            let new = Note { text: note_text(&note.text)?, ..note };
             it.for_each_copy(branch, index, |notes| notes[index] = new.clone())
         })
     }
@@ -55,10 +55,8 @@ impl Scenario {
     }
 
     fn put_note(&mut self, branch: BranchId, note: Note) -> Result<(), String> {
-        if note.at > limits::UNTIL {
-            return Err(format!("A run is at most {} long", limits::UNTIL));
-        }
-        let text = note_text(&note)?;
+        limits::check_time(note.at)?;
+        let text = note_text(&note.text)?;
         let branch_ids = self.branches_with(branch, note.at);
         let first = branch_ids.first().and_then(|it| self.branch(*it));
         let shared = first.ok_or("There is no such branch")?;
@@ -123,8 +121,8 @@ impl Scenario {
 }
 
 /// The text of a note as it is stored.
-fn note_text(note: &Note) -> Result<String, String> {
-    let text = syntax::plain(&note.text, limits::NOTE_CHARS)?;
+pub(super) fn note_text(text: &str) -> Result<String, String> {
+    let text = syntax::plain(text, limits::NOTE_CHARS)?;
     if text.is_empty() {
         return Err("A note cannot be empty".into());
     }

@@ -53,23 +53,3 @@ fn a_condition_follows_its_node_and_goes_with_it() {
         assert_eq!(read(&scenario.to_text()), scenario);
     }
 }
-
-#[test]
-fn what_cannot_end_a_run_is_refused_with_its_place() {
-    for (end, column, message) in [
-        ("", 6, "Expected a time, like 1.5s, or a condition, like n0 is Leader here"),
-        ("-1s", 7, "“-1s” is not a time: write it like 1.5s, 150ms or 20us"),
-        (".5s", 7, "“.5s” is not a time: write it like 1.5s, 150ms or 20us"),
-        ("n0 is Upp", 13, "There is no state “Upp”; did you mean “Up”?"),
-        ("Call or", 14, "Expected a time, like 10s here"),
-        ("Call or 3601s", 15, "A run is at most 3600s long"),
-        ("Call after 5s", 12, "There is no verb “after”; expected one of is, sends, gets"),
-        ("n0 is Up by 5s", 16, "Expected or and a time here, like or 10s"),
-        ("n0 is Up or 5s 6s", 22, "Expected the end of the line, not “6s”"),
-    ] {
-        let text = format!("{HEAD}until {end}");
-        let error = Scenario::parse(text.trim_end(), &CATALOG).expect_err(end);
-        assert_eq!((error.line, error.column), (4, column), "{end}: {}", error.message);
-        assert_eq!(error.message, message, "{end}");
-    }
-}

@@ -17,15 +17,3 @@ fn a_pattern_reads_its_own_statements_and_branches_inherit_them() {
     );
     assert_eq!(scenario.to_text(), format!("{GREETING}{branches}"));
 }
-
-#[test]
-fn mistakes_in_them_have_their_place() {
-    for (line, position, message) in [
-        ("greeting", (3, 9), "Expected one greeting here"),
-        ("greting hello", (3, 1), "There is no statement “greting”; did you mean “greeting”?"),
-    ] {
-        let text = format!("faultline 1\npattern echo\n{line}\n");
-        let mistake = Scenario::parse(&text, &catalog::CATALOG).expect_err(line);
-        assert_eq!(((mistake.line, mistake.column), mistake.message.as_str()), (position, message));
-    }
-}

@@ -50,11 +50,21 @@ fn run_to(setup: &Setup, millis: u64) -> Run {
     run
 }
 
-/// The first message of a run, and when it is sent.
-fn first_sent(setup: &Setup) -> (MessageId, Time) {
+/// The first greeting that n0 sends, and its time.
+fn first_greeting(setup: &Setup) -> (MessageId, Time) {
     let run = run_to(setup, 100);
-    let sent = run.records().iter().find(|it| matches!(it.what, EventKind::Sent { .. })).unwrap();
-    (sent.message().unwrap(), sent.at)
+    let sent = |it: &&Record| it.node == N[0] && matches!(it.what, EventKind::Sent { kind: 0, .. });
+    let record = run.records().iter().find(sent).expect("it greets within 20 ms");
+    (record.message().expect("a sending"), record.at)
+}
+
+/// The events that a node handled, with their times.
+fn handled(run: &Run, node: NodeId) -> Vec<(Time, EventKind)> {
+    let handles = |it: &&Record| {
+        let what = matches!(it.what, EventKind::Delivered { .. } | EventKind::Expired { .. });
+        it.node == node && what
+    };
+    run.records().iter().filter(handles).map(|it| (it.at, it.what)).collect()
 }
 
 /// When a node has had this event.
@@ -310,7 +320,7 @@ fn changing_the_past_forgets_the_work_that_it_undoes() {
 #[test]
 fn a_message_is_lost_exactly_when_its_link_is_cut_at_half_way() {
     let base = even(9, Vec::new());
-    let (id, sent) = first_sent(&base);
+    let (id, sent) = first_greeting(&base);
     let lost_between = |cut: u64, heal: u64| {
         let moment = |millis: u64| sent + Duration::millis(millis);
         let groups = vec![vec![id.from], vec![id.to]];
@@ -334,7 +344,7 @@ fn a_message_is_lost_exactly_when_its_link_is_cut_at_half_way() {
 #[test]
 fn a_delayed_message_arrives_that_much_later() {
     let base = run_to(&setup(10, Vec::new()), 100);
-    let (id, sent) = first_sent(&setup(10, Vec::new()));
+    let (id, sent) = first_greeting(&setup(10, Vec::new()));
     let arrival = |run: &Run| {
         let mut about = run.records().iter().filter(|it| it.message() == Some(id));
         about.find(|it| matches!(it.what, EventKind::Delivered { .. })).unwrap().at
@@ -348,17 +358,10 @@ fn a_delayed_message_arrives_that_much_later() {
 fn a_paused_node_catches_up_when_it_goes_on() {
     let actions = vec![at(100, Action::Pause(vec![N[1]])), at(300, Action::Resume(vec![N[1]]))];
     let run = run_to(&setup(11, actions), 400);
-    let handled = |from: u64, to: u64| {
-        let within = |it: &&Record| {
-            it.node == N[1] && (Time(from * 1_000)..Time(to * 1_000)).contains(&it.at)
-        };
-        let handles = |it: &&Record| {
-            matches!(it.what, EventKind::Delivered { .. } | EventKind::Expired { .. })
-        };
-        run.records().iter().filter(within).filter(handles).count()
-    };
-    assert_eq!(handled(101, 300), 0);
-    assert!(handled(300, 301) >= 4, "what piled up is handled at once");
+    let events = handled(&run, N[1]);
+    let count_within = |from, to| events.iter().filter(|(at, _)| (from..to).contains(at)).count();
+    assert_eq!(count_within(Time(101_000), Time(300_000)), 0);
+    assert!(count_within(Time(300_000), Time(301_000)) >= 4, "what piled up is handled at once");
     let paused = run_to(&setup(11, vec![at(100, Action::Pause(vec![N[1]]))]), 250);
     assert_eq!(paused.frame().nodes[1].status, Status::Paused);
     assert!(paused.frame().nodes[1].waiting >= 4);

@@ -13,14 +13,6 @@ fn crowded(seed: u64, order: Order) -> Setup {
     }
 }
 
-/// The first greeting that n0 sends, and its time.
-fn first_greeting(setup: &Setup) -> (MessageId, Time) {
-    let run = run_to(setup, 100);
-    let sent = |it: &&Record| it.node == N[0] && matches!(it.what, EventKind::Sent { kind: 0, .. });
-    let record = run.records().iter().find(sent).expect("it greets within 20 ms");
-    (record.message().expect("a sending"), record.at)
-}
-
 /// When a message and its copies were received.
 fn deliveries(run: &Run, id: MessageId) -> Vec<(Time, u8)> {
     let same = |it: MessageId| (it.from, it.to, it.nth) == (id.from, id.to, id.nth);
@@ -258,6 +250,7 @@ fn a_swizzle_clogs_in_the_first_half_and_has_unclogged_everything_at_its_end() {
         orders.push(steps.iter().map(|it| it.node).collect::<Vec<NodeId>>());
     }
     assert!(orders.iter().any(|order| *order != orders[0]), "every seed has the same order");
+    assert!(orders.iter().any(|order| order[..3] != order[3..]), "they are unclogged in order");
     // Healing everything ends the swizzle early.
     let run = run_to(&even(0, vec![swizzle, at(1_100, Action::Heal(Vec::new()))]), 2_100);
     assert!(moments(&run).iter().all(|it| it.at <= Time(1_100_000)));

@@ -4,15 +4,6 @@
 use super::*;
 use kernel::clock::{ClockChange, Drift, Offset};
 
-/// The events that a node handled, with their times.
-fn handled(run: &Run, node: NodeId) -> Vec<(Time, EventKind)> {
-    let handles = |it: &&Record| {
-        let what = matches!(it.what, EventKind::Delivered { .. } | EventKind::Expired { .. });
-        it.node == node && what
-    };
-    run.records().iter().filter(handles).map(|it| (it.at, it.what)).collect()
-}
-
 fn after(list: Vec<(Time, EventKind)>, millis: u64) -> Vec<(Time, EventKind)> {
     list.into_iter().filter(|(at, _)| *at > Time(millis * 1_000)).collect()
 }

@@ -3,8 +3,7 @@
 //! this file collects. If services drop requests, a table of the measured availability comes first.
 
 use super::properties::{Step as Report, was_rejected};
-use super::protocol::RoleState;
-use super::{Cluster, Message, Saga, SagaOrchestration, THE_ORCHESTRATOR};
+use super::{Cluster, Message, Node, Saga, SagaOrchestration, THE_ORCHESTRATOR};
 use crate::shared::saga::{Action, Driver, Leg, Outcome, Past, obstacle};
 use common::steps::{Picture, Recent, broken, idle, pending, settled, stalled};
 use pattern::figure::ledger::{Ledger, Row, marked, plain};
@@ -136,8 +135,8 @@ impl Trace {
     /// The box on top: what the orchestrator is doing, and what keeps it from the service that it waits for.
     fn orchestrator(&self, params: &SagaOrchestration, cluster: &Cluster, saga: Saga) -> Driver {
         let node = THE_ORCHESTRATOR;
-        let open = match role(cluster, node) {
-            Some(RoleState::Orchestrator(orchestrator)) => orchestrator.open.get(&saga),
+        let open = match cluster.node(node) {
+            Some(Node::Orchestrator(orchestrator)) => orchestrator.open.get(&saga),
             _ => None,
         };
         let step = open.and_then(|open| open.current_step(params));
@@ -171,8 +170,8 @@ impl Trace {
         let effect = cluster.disk(node).effect(saga);
         let is_in = |steps: u8| steps & (1 << step) != 0;
         let is_pivot = u16::from(step) + 1 == params.pivot;
-        let (is_executing, is_compensating) = match role(cluster, node) {
-            Some(RoleState::Service(own)) => (own.is_executing(saga), own.is_compensating(saga)),
+        let (is_executing, is_compensating) = match cluster.node(node) {
+            Some(Node::Service(own)) => (own.is_executing(saga), own.is_compensating(saga)),
             _ => (false, false),
         };
 
@@ -217,10 +216,6 @@ impl Trace {
     }
 }
 
-fn role<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a RoleState> {
-    cluster.node(id).map(|node| &node.role)
-}
-
 /// The titles of a service's step and compensation. A shorter form follows after `|`.
 fn titles(service: &str) -> [&'static str; 2] {
     match service {
@@ -255,11 +250,11 @@ struct Tally {
 impl Availability {
     fn observe(&mut self, params: &SagaOrchestration, cluster: &Cluster, event: &Event) {
         let Some(node) = cluster.node(event.node) else { return };
-        match (&node.role, event.received()) {
-            (RoleState::Service(service), Some((_, Message::Execute(..)))) => {
+        match (node, event.received()) {
+            (Node::Service(service), Some((_, Message::Execute(..)))) => {
                 self.services[usize::from(service.step)].count(service.has_dropped.0);
             }
-            (RoleState::Orchestrator(_), _) => {
+            (Node::Orchestrator(_), _) => {
                 for report in node.reports() {
                     let Report::Ended(saga, completed) = *report else { continue };
                     // A rejection is a valid response, so it does not lower the availability.

@@ -4,8 +4,7 @@
 //! T1, T2, … Tj, Cj, … C2, C1" (section 2). The checks read effects from the services' ledgers, and everything else
 //! from what nodes report about an event. A set of steps is a `u8` with one bit for each.
 
-use super::protocol::RoleState;
-use super::{Cluster, Kind, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer, in_words};
+use super::{Cluster, Kind, Node, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer, in_words};
 use common::checked::Checked;
 use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
@@ -139,7 +138,7 @@ impl Audit {
         }
 
         // `expired` compares only the kind of timer, so this is the timeout of any saga.
-        if let Some(RoleState::Client(client)) = cluster.node(id).map(|node| &node.role)
+        if let Some(Node::Client(client)) = cluster.node(id)
             && cluster.expired(Timer::Request(Saga(0)))
         {
             self.failed = client.given_up.0;

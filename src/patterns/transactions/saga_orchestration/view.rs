@@ -2,7 +2,6 @@
 
 use super::client::{self, Client};
 use super::orchestrator::{self, OpenSaga, Orchestrator, Phase, Record};
-use super::protocol::RoleState;
 use super::service::{self, Effect};
 use super::{Disk, Message, Model, Node, Saga, SagaOrchestration};
 use pattern::prelude::*;
@@ -11,30 +10,30 @@ use pattern::prelude::*;
 const LISTED: usize = 12;
 
 pub(super) fn state(node: &Node) -> u8 {
-    match &node.role {
-        RoleState::Orchestrator(Orchestrator { open, .. }) => match open.len() {
+    match node {
+        Node::Orchestrator(Orchestrator { open, .. }) => match open.len() {
             0 => orchestrator::State::Idle as u8,
             _ if open.iter().any(|(_, saga)| saga.is_compensating()) => {
                 orchestrator::State::Compensating as u8
             }
             _ => orchestrator::State::Executing as u8,
         },
-        RoleState::Service(service::Service { jobs, .. }) => match jobs.len() {
+        Node::Service(service::Service { jobs, .. }) => match jobs.len() {
             0 => service::State::Idle as u8,
             _ if jobs.iter().any(|(_, job)| job.is_compensation) => service::State::Undoing as u8,
             _ => service::State::Working as u8,
         },
-        RoleState::Client(client) if client.requests.is_idle() => client::State::Idle as u8,
-        RoleState::Client(_) => client::State::Waiting as u8,
+        Node::Client(client) if client.requests.is_idle() => client::State::Idle as u8,
+        Node::Client(_) => client::State::Waiting as u8,
     }
 }
 
 pub(super) fn node(params: &SagaOrchestration, node: &Node, disk: &Disk) -> NodeView {
     let mut view = NodeView::default();
-    match &node.role {
-        RoleState::Orchestrator(orchestrator) => show_orchestrator(orchestrator, disk, &mut view),
-        RoleState::Service(service) => show_service(params, service, disk, &mut view),
-        RoleState::Client(client) => show_client(client, disk, &mut view),
+    match node {
+        Node::Orchestrator(orchestrator) => show_orchestrator(orchestrator, disk, &mut view),
+        Node::Service(service) => show_service(params, service, disk, &mut view),
+        Node::Client(client) => show_client(client, disk, &mut view),
     }
     let mut view = common::facts::or(view, "knows no saga");
     if params.has_outages() {
@@ -112,7 +111,7 @@ fn show_orchestrator(
 }
 
 fn show_completed(node: &Node, view: &mut NodeView) {
-    if let RoleState::Orchestrator(Orchestrator { ended, .. }) = &node.role {
+    if let Node::Orchestrator(Orchestrator { ended, .. }) = node {
         let completed = ended.iter().filter(|(_, completed)| *completed).count();
         view.field("sagas completed", format_args!("{completed} of {}", ended.len()));
     }

@@ -4,8 +4,7 @@
 //! the handler of messages, and `Mutation::After` runs after every event.
 
 use super::message::Message;
-use super::protocol::RoleState;
-use super::{Decision, Timer, TwoPhaseCommit};
+use super::{Decision, Node, Timer, TwoPhaseCommit};
 use kernel::vec_map::VecMap;
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
@@ -99,7 +98,7 @@ until 3s",
             what: "Participants commit without writing their rows.",
             scenario: COMMIT,
             mutation: Mutation::<Self>::After(|_, node, _, (), _| {
-                if let RoleState::Participant(participant) = &mut node.role {
+                if let Node::Participant(participant) = node {
                     participant.values.fill(0);
                 }
             }),

@@ -9,7 +9,6 @@
 
 use super::message::Kind;
 use super::participant::{Job, Participant, Stage};
-use super::protocol::RoleState;
 use super::sets::{Members, Rows};
 use super::wal::Record;
 use super::{Cluster, Decision, Node, Timer, TwoPhaseCommit};
@@ -432,7 +431,7 @@ fn decisions(cluster: &Cluster, id: NodeId) -> impl Iterator<Item = (Tid, Decisi
 
 /// If this event has brought a client an outcome: the number of the request that ended last, and its decision.
 fn outcome(cluster: &Cluster, id: NodeId) -> Option<(u32, Decision)> {
-    let RoleState::Client(client) = &cluster.node(id)?.role else { return None };
+    let Node::Client(client) = cluster.node(id)? else { return None };
     if !cluster.received(Kind::Committed) && !cluster.received(Kind::Aborted) {
         return None;
     }
@@ -441,17 +440,17 @@ fn outcome(cluster: &Cluster, id: NodeId) -> Option<(u32, Decision)> {
 }
 
 pub(super) fn undecided_at_coordinator(cluster: &Cluster, id: NodeId) -> impl Iterator<Item = Tid> {
-    let coordinator = match cluster.node(id).map(|node| &node.role) {
-        Some(RoleState::Coordinator(coordinator)) => Some(coordinator),
+    let coordinator = match cluster.node(id) {
+        Some(Node::Coordinator(coordinator)) => Some(coordinator),
         _ => None,
     };
     coordinator.into_iter().flat_map(|coordinator| coordinator.undecided())
 }
 
 pub(super) fn participant<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Participant> {
-    match &cluster.node(id)?.role {
-        RoleState::Participant(participant) => Some(participant),
-        RoleState::Coordinator(_) | RoleState::Client(_) => None,
+    match cluster.node(id)? {
+        Node::Participant(participant) => Some(participant),
+        Node::Coordinator(_) | Node::Client(_) => None,
     }
 }
 

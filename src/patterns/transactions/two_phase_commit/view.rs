@@ -6,7 +6,6 @@ use super::client::{self, Client};
 use super::coordinator::{self, Coordinator, Phase};
 use super::message::{Message, Work};
 use super::participant::{self, Participant, Stage};
-use super::protocol::RoleState;
 use super::sets::{Members, Rows};
 use super::wal::Record;
 use super::{Decision, Disk, Node, TwoPhaseCommit};
@@ -21,8 +20,8 @@ const RECORDS_DRAWN: usize = 8;
 
 /// The node's state in the diagram of its role. Of several open transactions, an undecided or blocked one counts.
 pub(super) fn state(node: &Node) -> u8 {
-    match &node.role {
-        RoleState::Coordinator(coordinator) => {
+    match node {
+        Node::Coordinator(coordinator) => {
             if coordinator.open.is_empty() {
                 coordinator::State::Idle as u8
             } else if coordinator.undecided().next().is_some() {
@@ -31,7 +30,7 @@ pub(super) fn state(node: &Node) -> u8 {
                 coordinator::State::Committing as u8
             }
         }
-        RoleState::Participant(participant) => {
+        Node::Participant(participant) => {
             if participant.open.is_empty() {
                 participant::State::Idle as u8
             } else if participant.open.iter().any(|(_, job)| job.is_blocked()) {
@@ -41,24 +40,24 @@ pub(super) fn state(node: &Node) -> u8 {
                 participant::State::Prepared as u8
             }
         }
-        RoleState::Client(client) if client.requests.is_idle() => client::State::Idle as u8,
-        RoleState::Client(_) => client::State::Waiting as u8,
+        Node::Client(client) if client.requests.is_idle() => client::State::Idle as u8,
+        Node::Client(_) => client::State::Waiting as u8,
     }
 }
 
 pub(super) fn node(params: &TwoPhaseCommit, node: &Node, disk: &Disk) -> NodeView {
     let mut view = NodeView::default();
-    match &node.role {
-        RoleState::Coordinator(coordinator) => {
+    match node {
+        Node::Coordinator(coordinator) => {
             show_log(&disk.log, &coordinator.unforced, &mut view);
             draw_log(&disk.log, &coordinator.unforced, &mut view);
             show_coordinator(params, coordinator, &mut view);
         }
-        RoleState::Participant(participant) => {
+        Node::Participant(participant) => {
             show_log(&disk.log, &participant.unforced, &mut view);
             show_participant(params, participant, &mut view);
         }
-        RoleState::Client(client) => show_client(client, disk, &mut view),
+        Node::Client(client) => show_client(client, disk, &mut view),
     }
     common::facts::or(view, "nothing open")
 }

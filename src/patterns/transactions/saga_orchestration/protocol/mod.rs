@@ -105,12 +105,7 @@ timers! {
 
 /// The state of a running node, which a crash erases.
 #[derive(Clone, Debug, Hash)]
-pub struct Node {
-    pub(super) role: RoleState,
-}
-
-#[derive(Clone, Debug, Hash)]
-pub(super) enum RoleState {
+pub enum Node {
     Orchestrator(Orchestrator),
     Service(Service),
     Client(Client),
@@ -131,28 +126,27 @@ pub struct Disk {
 
 impl Node {
     pub(super) fn boot(cx: &mut Context) -> Node {
-        let role = match cx.role() {
-            ORCHESTRATOR => RoleState::Orchestrator(Orchestrator::boot(cx)),
-            SERVICE => RoleState::Service(Service::boot(cx)),
-            _ => RoleState::Client(Client::boot(cx)),
-        };
-        Node { role }
+        match cx.role() {
+            ORCHESTRATOR => Node::Orchestrator(Orchestrator::boot(cx)),
+            SERVICE => Node::Service(Service::boot(cx)),
+            _ => Node::Client(Client::boot(cx)),
+        }
     }
 
     pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
         self.clear_reports();
-        match &mut self.role {
-            RoleState::Orchestrator(orchestrator) => orchestrator.on_message(from, message, cx),
-            RoleState::Service(service) => service.on_message(from, message, cx),
-            RoleState::Client(client) => client.on_message(from, message, cx),
+        match self {
+            Node::Orchestrator(orchestrator) => orchestrator.on_message(from, message, cx),
+            Node::Service(service) => service.on_message(from, message, cx),
+            Node::Client(client) => client.on_message(from, message, cx),
         }
     }
 
     pub(super) fn on_timer(&mut self, timer: Timer, cx: &mut Context) {
-        use RoleState::{Client, Orchestrator, Service};
+        use Node::{Client, Orchestrator, Service};
 
         self.clear_reports();
-        match (&mut self.role, timer) {
+        match (self, timer) {
             (Orchestrator(orchestrator), Timer::Step(saga)) => orchestrator.on_timeout(saga, cx),
             (Service(service), Timer::Work(job)) => service.finish(job, cx),
             (Client(client), Timer::Request(saga)) => client.on_timeout(saga, cx),
@@ -163,11 +157,11 @@ impl Node {
 
     pub(super) fn on_input(&mut self, input: &Input, cx: &mut Context) {
         self.clear_reports();
-        match (&mut self.role, input) {
-            (RoleState::Client(client), Input::Begin) => client.enqueue(cx),
-            (RoleState::Client(client), Input::Look) => client.look(cx),
-            (RoleState::Service(service), Input::Refuse) => service.rejects_next_step = true,
-            (RoleState::Service(service), Input::Stumble) => service.fails_next_compensation = true,
+        match (self, input) {
+            (Node::Client(client), Input::Begin) => client.enqueue(cx),
+            (Node::Client(client), Input::Look) => client.look(cx),
+            (Node::Service(service), Input::Refuse) => service.rejects_next_step = true,
+            (Node::Service(service), Input::Stumble) => service.fails_next_compensation = true,
             (_, Input::Begin | Input::Look) => cx.note("only clients do that"),
             (_, Input::Refuse | Input::Stumble) => cx.note("only services do that"),
         }
@@ -175,18 +169,18 @@ impl Node {
 
     /// What the node did in its latest event. The checks and the figure read this; the protocol does not.
     pub(super) fn reports(&self) -> &[Step] {
-        match &self.role {
-            RoleState::Orchestrator(orchestrator) => &orchestrator.reports.0,
-            RoleState::Service(service) => &service.reports.0,
-            RoleState::Client(client) => &client.reports.0,
+        match self {
+            Node::Orchestrator(orchestrator) => &orchestrator.reports.0,
+            Node::Service(service) => &service.reports.0,
+            Node::Client(client) => &client.reports.0,
         }
     }
 
     fn clear_reports(&mut self) {
-        match &mut self.role {
-            RoleState::Orchestrator(orchestrator) => orchestrator.reports.0.clear(),
-            RoleState::Service(service) => service.reports.0.clear(),
-            RoleState::Client(client) => client.reports.0.clear(),
+        match self {
+            Node::Orchestrator(orchestrator) => orchestrator.reports.0.clear(),
+            Node::Service(service) => service.reports.0.clear(),
+            Node::Client(client) => client.reports.0.clear(),
         }
     }
 }

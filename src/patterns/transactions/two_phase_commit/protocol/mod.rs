@@ -104,12 +104,7 @@ timers! {
 
 /// The state of a running node, which a crash erases.
 #[derive(Clone, Debug, Hash)]
-pub struct Node {
-    pub(super) role: RoleState,
-}
-
-#[derive(Clone, Debug, Hash)]
-pub(super) enum RoleState {
+pub enum Node {
     Coordinator(Coordinator),
     Participant(Participant),
     Client(Client),
@@ -128,30 +123,29 @@ pub struct Disk {
 
 impl Node {
     pub(super) fn boot(cx: &mut Context) -> Node {
-        let role = match cx.role() {
-            COORDINATOR => RoleState::Coordinator(Coordinator::boot(cx)),
-            PARTICIPANT => RoleState::Participant(Participant::boot(cx)),
-            _ => RoleState::Client(Client::boot(cx)),
+        let mut node = match cx.role() {
+            COORDINATOR => Node::Coordinator(Coordinator::boot(cx)),
+            PARTICIPANT => Node::Participant(Participant::boot(cx)),
+            _ => Node::Client(Client::boot(cx)),
         };
-        let mut node = Node { role };
         node.steps_mut().push(Step::Booted);
         node
     }
 
     pub(super) fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context) {
         self.steps_mut().clear();
-        match &mut self.role {
-            RoleState::Coordinator(coordinator) => coordinator.on_message(from, message, cx),
-            RoleState::Participant(participant) => participant.on_message(from, message, cx),
-            RoleState::Client(client) => client.on_message(message, cx),
+        match self {
+            Node::Coordinator(coordinator) => coordinator.on_message(from, message, cx),
+            Node::Participant(participant) => participant.on_message(from, message, cx),
+            Node::Client(client) => client.on_message(message, cx),
         }
     }
 
     pub(super) fn on_timer(&mut self, timer: Timer, cx: &mut Context) {
-        use RoleState::{Client, Coordinator, Participant};
+        use Node::{Client, Coordinator, Participant};
 
         self.steps_mut().clear();
-        match (&mut self.role, timer) {
+        match (self, timer) {
             (Coordinator(coordinator), Timer::Vote(tid)) => coordinator.on_vote_timeout(tid, cx),
             (Coordinator(coordinator), Timer::Ack(tid)) => coordinator.send_commit(tid, cx),
             (Participant(participant), Timer::Lock(tid)) => participant.on_lock_timeout(tid, cx),
@@ -166,9 +160,9 @@ impl Node {
 
     pub(super) fn on_input(&mut self, input: &Input, cx: &mut Context) {
         self.steps_mut().clear();
-        match (&mut self.role, *input) {
-            (RoleState::Client(client), Input::Begin(rows)) => client.enqueue(rows, cx),
-            (RoleState::Participant(participant), Input::Refuse) => participant.refuses = true,
+        match (self, *input) {
+            (Node::Client(client), Input::Begin(rows)) => client.enqueue(rows, cx),
+            (Node::Participant(participant), Input::Refuse) => participant.refuses = true,
             (_, Input::Begin(_)) => cx.note("begins no transactions: clients do"),
             (_, Input::Refuse) => cx.note("has no vote"),
         }
@@ -176,18 +170,18 @@ impl Node {
 
     /// What the node did in its latest event. The checks and the figure read this; the protocol does not.
     pub(super) fn steps(&self) -> &[Step] {
-        match &self.role {
-            RoleState::Coordinator(coordinator) => &coordinator.steps.0,
-            RoleState::Participant(participant) => &participant.steps.0,
-            RoleState::Client(client) => &client.steps.0,
+        match self {
+            Node::Coordinator(coordinator) => &coordinator.steps.0,
+            Node::Participant(participant) => &participant.steps.0,
+            Node::Client(client) => &client.steps.0,
         }
     }
 
     fn steps_mut(&mut self) -> &mut Vec<Step> {
-        match &mut self.role {
-            RoleState::Coordinator(coordinator) => &mut coordinator.steps.0,
-            RoleState::Participant(participant) => &mut participant.steps.0,
-            RoleState::Client(client) => &mut client.steps.0,
+        match self {
+            Node::Coordinator(coordinator) => &mut coordinator.steps.0,
+            Node::Participant(participant) => &mut participant.steps.0,
+            Node::Client(client) => &mut client.steps.0,
         }
     }
 }

@@ -67,7 +67,7 @@ impl Sagas {
     ) {
         let length = params.length();
         match report {
-            Report::Began(saga, _) => {
+            Report::Began(saga) => {
                 let past = Past { has_begun: true, ..Past::default() };
                 self.recent.begin(saga, Trace { past, ..Trace::default() }, cluster.now);
             }
@@ -83,7 +83,7 @@ impl Sagas {
             Report::Looked(saga, visible) => {
                 self.recent.update(saga, &|trace| trace.past.see(id, visible, length.into()));
             }
-            Report::Executed(_) | Report::Compensated(_, false) => {}
+            Report::Compensated(_, false) => {}
         }
     }
 

@@ -6,7 +6,6 @@
 
 use super::{Cluster, Kind, Node, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer, in_words};
 use common::checked::Checked;
-use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
 use pattern::odds::{self, not};
 use pattern::prelude::*;
@@ -14,10 +13,9 @@ use pattern::prelude::*;
 /// What a node reports about its latest event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    Began(Saga, OpId),
+    Began(Saga),
     /// The orchestrator has ended a saga, or its client was told so; true if it has completed.
     Ended(Saga, bool),
-    Executed(Saga),
     /// True if there was something to undo.
     Compensated(Saga, bool),
     /// A client has read a saga, and seen this set of steps in effect.
@@ -123,7 +121,7 @@ impl Audit {
 
         for report in reports(cluster, id) {
             match *report {
-                Step::Began(saga, _) => _ = self.open.insert(saga, ()),
+                Step::Began(saga) => _ = self.open.insert(saga, ()),
                 Step::Compensated(saga, _) => {
                     self.saga_mut(saga).first_compensation.get_or_insert(cluster.record);
                 }
@@ -133,7 +131,7 @@ impl Audit {
                     let is_excused = params.refusals.0 > 0 && was_rejected(params, cluster, saga);
                     self.failed = if completed || is_excused { None } else { Some(saga) };
                 }
-                Step::Executed(_) | Step::Looked(..) => {}
+                Step::Looked(..) => {}
             }
         }
 

@@ -117,7 +117,7 @@ impl Orchestrator {
 
         let root = SpanContext::begin(cx, saga.0, format_args!("saga {saga}"));
         self.log(Record::Begin(saga, client, op, root), cx);
-        self.reports.0.push(Step::Began(saga, op));
+        self.reports.0.push(Step::Began(saga));
         self.advance(saga, cx);
     }
 

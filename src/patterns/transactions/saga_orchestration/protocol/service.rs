@@ -177,7 +177,6 @@ impl Service {
 
         effect.done = effect.done.saturating_add(1);
         cx.disk.ledger.push((saga, false));
-        self.reports.0.push(Step::Executed(saga));
         Message::Executed(saga)
     }
 

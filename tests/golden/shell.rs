@@ -7,9 +7,7 @@ use std::fs;
 use std::io::Write;
 use std::path::Path;
 
-use tempfile::TempDir;
-
-use crate::command_line::repository::command;
+use crate::command_line::repository::{Folder, command};
 use crate::common::program::{PROGRAM, Printed, decoded, start};
 
 /// What a shell would interpret outside quotes.
@@ -17,7 +15,7 @@ const SPECIAL: [char; 12] = ['$', '*', '?', '<', '>', '|', '&', ';', '(', ')', '
 
 /// A session in a folder that is empty at first.
 pub struct Shell {
-    folder: TempDir,
+    pub folder: Folder,
     /// The environment of the programs, beyond the search path.
     pub variables: Vec<(String, String)>,
     /// The exit status of the last command, for `echo $?`.
@@ -26,11 +24,7 @@ pub struct Shell {
 
 impl Shell {
     pub fn new() -> Shell {
-        Shell { folder: tempfile::tempdir().expect("a folder"), variables: Vec::new(), status: 0 }
-    }
-
-    pub fn folder(&self) -> &Path {
-        self.folder.path()
+        Shell { folder: Folder::with(&[]), variables: Vec::new(), status: 0 }
     }
 
     /// The exit status of the line's last command, and all that the line prints.
@@ -66,7 +60,7 @@ impl Shell {
         match file {
             None => return piped,
             Some("/dev/null") => {}
-            Some(file) => fs::write(self.folder().join(file), piped).expect(file),
+            Some(file) => fs::write(self.folder.file(file), piped).expect(file),
         }
         String::new()
     }
@@ -74,7 +68,7 @@ impl Shell {
     fn execute(&self, text: &str, input: &str) -> Printed {
         let words = shlex::split(text).unwrap_or_else(|| panic!("a quote is not closed: {text}"));
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        let read = |file: &str| fs::read_to_string(self.folder().join(file)).expect(file);
+        let read = |file: &str| self.folder.read(file);
 
         let out = match words[..] {
             ["echo", "$?"] => format!("{}\n", self.status),
@@ -86,7 +80,7 @@ impl Shell {
             ["grep", part] => return grep(part, input),
             ["grep", part, file] => return grep(part, &read(file)),
             ["cat", ref files @ ..] => files.iter().copied().map(read).collect(),
-            ["ls", folder] => ls(&self.folder().join(folder)),
+            ["ls", folder] => ls(&self.folder.path().join(folder)),
             ["tail", "-n", count] => tail(count, input),
             _ => panic!("tests/golden/shell.rs does not know this command: {text}"),
         };
@@ -95,7 +89,7 @@ impl Shell {
 
     fn spawn(&self, program: &str, args: &[&str], input: &str) -> Printed {
         let mut child =
-            start(command(program, self.folder()).args(args).envs(self.variables.clone()));
+            start(command(program, self.folder.path()).args(args).envs(self.variables.clone()));
 
         // The program may fill its output before it reads its input, or never read it.
         let mut stdin = child.stdin.take().expect("a pipe");
@@ -152,7 +146,7 @@ fn tail(count: &str, text: &str) -> String {
 #[test]
 fn operators_and_filters_work_as_in_a_shell() {
     let mut shell = Shell::new();
-    fs::write(shell.folder().join("it's"), "a 1\nb 2\na 3\n").expect("a file");
+    shell.folder.write("it's", "a 1\nb 2\na 3\n");
     for (line, status, out) in [
         (r#"cat "it's" | tail -n 1"#, 0, "a 3\n"),
         (r"cat 'it'\''s' | tail -n +2 > rest && grep 'a 3' rest", 0, "a 3\n"),

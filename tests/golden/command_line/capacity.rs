@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use super::repository::Folder;
 use crate::common::program::{json_rows, out, printed, refusal};
 use crate::common::{has, starts};
 
@@ -51,14 +52,13 @@ fn a_load_beyond_the_limit_fails_the_command() {
 #[test]
 fn placeholders_are_measured_and_named() {
     let design = SLOW.replace("0.2/s", "2.5/s").replace("workers=1", "workers=1 assumed=times");
-    let folder = tempfile::tempdir().unwrap();
-    let plot = folder.path().join("plot.svg");
-    let (status, report, _) =
-        printed(&["capacity", "-", "--plot", plot.to_str().unwrap()], &design);
+    let folder = Folder::with(&[]);
+    let plot = folder.file("plot.svg");
+    let (status, report, _) = printed(&["capacity", "-", "--plot", &plot], &design);
     assert_eq!(status, Some(1));
     starts(&report, "Capacity with placeholders: 0.4");
     has(&report, "Set the real service times and workers of api,");
-    assert!(plot.is_file());
+    assert!(folder.path().join("plot.svg").is_file());
 
     // Without a promise, only the capacity could make a finding of the overload.
     let unpromised = design.replace("promise 99% of users succeed", "");
@@ -69,16 +69,15 @@ fn placeholders_are_measured_and_named() {
 
 #[test]
 fn markdown_shows_the_plot_and_keeps_names_as_text() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("plot.svg");
-    let args = ["capacity", "-", "--markdown", "--dark", "--plot", path.to_str().unwrap()];
+    let folder = Folder::with(&[]);
+    let args = ["capacity", "-", "--markdown", "--dark", "--plot", &folder.file("plot.svg")];
     let report = out(&args, &SLOW.replace("api", "a_b_"));
     starts(&report, "## Capacity: ");
     has(&report, "the workers of a\\_b\\_");
     has(&report, "![Goodput and p99 against load](<");
     has(&report, "| today |");
 
-    let plot = std::fs::read_to_string(path).unwrap();
+    let plot = folder.read("plot.svg");
     starts(&plot, "<svg ");
     has(&plot, ">all up: 0.4");
     has(&plot, "0 down: 0.");

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
-use std::fs;
 
+use super::repository::Folder;
 use crate::common::program::{out, refusal};
 use crate::manual::pages::{assert_current, path};
 
@@ -122,16 +122,14 @@ fn stories_complete_only_where_a_scenario_is_due() {
 
 #[test]
 fn every_command_has_a_man_page() {
-    let temporary = tempfile::tempdir().expect("a directory");
-    let dir = temporary.path().join("man/man1");
-    assert_eq!(out(&["man", "--dir", dir.to_str().expect("text")], ""), "");
-    let page = |name: &str| fs::read_to_string(dir.join(name)).expect("a page");
+    let folder = Folder::with(&[]);
+    assert_eq!(out(&["man", "--dir", &folder.file("man/man1")], ""), "");
+    let page = |name: &str| folder.read(&format!("man/man1/{name}"));
     assert_eq!(page("faultline.1"), out(&["man"], ""));
     for (name, _) in commands() {
         assert!(page(&format!("faultline-{name}.1")).contains(".SH SYNOPSIS"), "{name}");
     }
     assert!(page("faultline-search.1").contains(r"\-\-no\-shrink"));
-    let file = dir.join("faultline.1");
-    let sentence = refusal(&["man", "--dir", file.to_str().expect("text")], "");
+    let sentence = refusal(&["man", "--dir", &folder.file("man/man1/faultline.1")], "");
     assert!(sentence.contains("faultline.1 cannot be written: "), "{sentence}");
 }

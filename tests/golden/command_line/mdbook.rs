@@ -1,6 +1,5 @@
 //! The command `mdbook`: its protocol, and a book that the real mdBook builds.
 
-use std::fs;
 use std::process::Command;
 
 use base64::Engine as _;
@@ -8,6 +7,7 @@ use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 
 use super::render::{Document, QUIET, files, to_html};
+use super::repository::Folder;
 use crate::common::program::{BROKEN, PROGRAM, fenced, out, printed, refusal};
 
 /// What mdBook sends for a book with one chapter inside another. `key` differs between its versions.
@@ -67,22 +67,20 @@ fn errors_have_chapter_and_line() {
 #[test]
 #[ignore = "needs mdBook"]
 fn real_mdbook_builds_a_book_and_its_sources_stay_untouched() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let (root, program) = (folder.path(), PROGRAM);
-    let write = |file: &str, text: &str| fs::write(root.join(file), text).expect("a file");
+    let folder = Folder::with(&[]);
+    let root = folder.path();
     let build = || {
         let mdbook = std::env::var_os("MDBOOK").unwrap_or("mdbook".into());
         let built =
             Command::new(mdbook).arg("build").arg(root).output().expect("mdBook is installed");
         (built.status.success(), String::from_utf8_lossy(&built.stderr).replace('\\', "/"))
     };
-    fs::create_dir_all(root.join("src/part")).expect("a folder");
-    let command = json!(format!("'{program}' mdbook"));
-    write("book.toml", &format!("[preprocessor.faultline]\ncommand = {command}\n"));
-    write("src/SUMMARY.md", "- [A](a.md)\n  - [B](part/b.md)\n- [Draft]()\n");
-    write("src/a.md", &Document::new(fenced("", BROKEN)).render());
-    write("src/part/quiet.faultline", QUIET);
-    write("src/part/b.md", &fenced("animated", "{{#include quiet.faultline}}\n"));
+    let command = json!(format!("'{PROGRAM}' mdbook"));
+    folder.write("book.toml", &format!("[preprocessor.faultline]\ncommand = {command}\n"));
+    folder.write("src/SUMMARY.md", "- [A](a.md)\n  - [B](part/b.md)\n- [Draft]()\n");
+    folder.write("src/a.md", &Document::new(fenced("", BROKEN)).render());
+    folder.write("src/part/quiet.faultline", QUIET);
+    folder.write("src/part/b.md", &fenced("animated", "{{#include quiet.faultline}}\n"));
     let sources = files(&root.join("src"));
     let (is_built, log) = build();
     assert!(is_built && !log.contains("WARN"), "{log}");
@@ -90,11 +88,11 @@ fn real_mdbook_builds_a_book_and_its_sources_stay_untouched() {
     assert!(files(&root.join("src")) == sources);
     for (page, verdict) in [("a", "<strong>Violated at"), ("part/b", "<strong>No guarantee broken")]
     {
-        let html = fs::read_to_string(root.join(format!("book/{page}.html"))).expect("a page");
+        let html = folder.read(&format!("book/{page}.html"));
         assert_eq!((pictures(&html).len(), html.matches(verdict).count()), (2, 1), "{page}");
         assert!(html.contains(".faultline-dark{") && !html.contains("<picture>"), "{page}");
     }
-    write("src/part/b.md", &fenced("", "faultline 1\npattern rafd\n"));
+    folder.write("src/part/b.md", &fenced("", "faultline 1\npattern rafd\n"));
     let (is_built, log) = build();
     assert!(!is_built && log.contains("src/part/b.md:3:9: "), "{log}");
 }

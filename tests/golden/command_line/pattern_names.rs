@@ -44,9 +44,9 @@ fn a_path_or_a_guess_never_runs_a_pattern() {
 fn a_file_wins_over_a_pattern_also_if_its_extension_is_left_out() {
     let mut shell = Shell::new();
     for file in ["bully", "Lease.faultline"] {
-        fs::write(shell.folder().join(file), BROKEN).expect("a file");
+        shell.folder.write(file, BROKEN);
     }
-    fs::create_dir(shell.folder().join("paxos")).expect("a folder");
+    fs::create_dir(shell.folder.file("paxos")).expect("a folder");
 
     for command in ["check bully --json", "search bully --seeds 1 --no-shrink --coverage --json"] {
         let (_, report, _) = shell.run(&format!("faultline {command}"));
@@ -84,12 +84,11 @@ fn show_admits_a_guess_lists_a_choice_and_rejects_what_it_lacks() {
 #[test]
 fn show_begins_the_text_and_points_to_the_handbook_of_the_project() {
     let mut shell = Shell::new();
-    let project = shell.folder().join("faultline.toml");
-    fs::write(&project, "page = 'https://example.org/lab/'").expect("a file");
+    shell.folder.write("faultline.toml", "page = 'https://example.org/lab/'");
     let (_, text, _) = shell.run("faultline show circuit-breaker");
     has(&text, "While it is closed, calls go through");
     has(&text, "https://example.org/lab/manual/handbook/circuit-breaker.html\n");
 
-    fs::write(&project, "page =").expect("a file");
+    shell.folder.write("faultline.toml", "page =");
     assert_eq!(shell.run("faultline show circuit-breaker").0, 0);
 }

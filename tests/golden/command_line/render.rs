@@ -5,8 +5,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use pulldown_cmark::{Options, Parser, html};
-use tempfile::TempDir;
 
+use super::repository::Folder;
 use crate::common::program::{BROKEN, fenced, out, printed, refusal};
 use crate::common::{has, starts};
 
@@ -14,7 +14,7 @@ pub const QUIET: &str = "faultline 1\ntitle Quiet\npattern raft nodes=3 clients=
 
 /// A document in a folder of its own.
 pub struct Document {
-    pub folder: TempDir,
+    pub folder: Folder,
     pub path: String,
 }
 
@@ -24,9 +24,8 @@ impl Document {
     }
 
     fn named(name: &str, content: impl AsRef<[u8]>) -> Document {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().join(name).to_str().expect("text").to_string();
-        fs::write(&path, content).expect("a document");
+        let folder = Folder::with(&[]);
+        let path = folder.save(name, content);
         Document { folder, path }
     }
 
@@ -100,10 +99,8 @@ fn a_block_gets_two_pictures_its_verdict_and_a_link_to_itself() {
     has(&html, r#"srcset="doc-pictures/a-forgotten-vote-dark.svg""#);
     has(&html, r#"alt="Picture of “A forgotten vote”. Two leaders were elected"#);
     assert!(html.contains("<li>Violated at ") && html.ends_with("-->\n<p>Text.</p>\n"), "{html}");
-    let [light, dark] = ["light", "dark"].map(|it| {
-        fs::read_to_string(document.picture(&format!("a-forgotten-vote-{it}.svg")))
-            .expect("a picture")
-    });
+    let light = document.folder.read("doc-pictures/a-forgotten-vote-light.svg");
+    let dark = document.folder.read("doc-pictures/a-forgotten-vote-dark.svg");
     assert!(light.starts_with(&out(&["export", "-", "--as", "svg", "--telling"], BROKEN)));
     assert_ne!(light.split("</svg>").next(), dark.split("</svg>").next());
     starts(link(&text), "http://127.0.0.1:8357/#");
@@ -243,7 +240,7 @@ fn an_error_in_any_block_writes_nothing() {
     let open = Document::new(format!("\n```faultline\n{QUIET}"));
     assert!(open.refusal().starts_with("doc.md:2"), "{}", open.refusal());
     has(&Document::named("a.faultline", QUIET).refusal(), "is not a Markdown file");
-    fs::write(right.folder.path().join("doc-pictures"), "").expect("a file");
+    right.folder.write("doc-pictures", "");
     starts(&right.refusal(), "doc-pictures cannot be created");
 }
 

@@ -64,7 +64,7 @@ fn the_command_of_each_finding_is_about_its_promise() {
 service web workers=500\n  on page: fact shown; work 100ms\nedge users -> web retries=1
 promise users answered within 40s for 30%\npromise shown at most once\npromise p99 of users < 1ms\n";
     let mut shell = Shell::new();
-    std::fs::write(shell.folder().join("it's mine.faultline"), hanging).expect("a file");
+    shell.folder.write("it's mine.faultline", hanging);
     let mut run = |line: &str| shell.run(line).1;
 
     let text = run("faultline review \"it's mine.faultline\" --seeds 3..4 --for 4s --no-capacity");

@@ -1,7 +1,5 @@
 //! Documents that other people and tools work on too: remarks, merges, formatters, MkDocs and includes.
 
-use std::fs;
-
 use super::render::{Document, QUIET, to_html};
 use super::repository::{self, Repository, SHOP};
 use crate::common::program::{BROKEN, fenced, out, printed, refusal};
@@ -122,8 +120,7 @@ fn any_other_conflict_is_named() {
 #[test]
 fn the_flag_precedes_the_project_file_and_is_never_a_branch() {
     let document = hosted();
-    let project = document.folder.path().join("faultline.toml");
-    fs::write(project, "page = \"https://example.org/team/\"").expect("a file");
+    document.folder.write("faultline.toml", "page = \"https://example.org/team/\"");
     assert!(document.render().contains("(https://example.org/team/#"));
     out(&["render", &document.path, "--base", "../page/"], "");
     assert!(document.text().contains("(../page/#"));
@@ -147,11 +144,10 @@ fn pictures_lie_beside_the_target_of_a_symbolic_link() {
 #[test]
 fn mkdocs_gets_a_markdown_image_and_advice_on_attributes() {
     let document = Document::new(fenced("id=a", &QUIET.replace("Quiet", "<b> & ]")));
-    let config = document.folder.path().join("mkdocs.yml");
-    fs::write(&config, "site_name: A\n").expect("a file");
+    document.folder.write("mkdocs.yml", "site_name: A\n");
     assert!(document.render().contains("<picture>"));
 
-    fs::write(&config, "docs_dir: '.' # here\n").expect("a file");
+    document.folder.write("mkdocs.yml", "docs_dir: '.' # here\n");
     assert!(printed(&["render", &document.path], "").2.ends_with("```{.faultline id=a}\n"));
     document.replace("faultline id=a", "{.faultline id=a}");
     assert_eq!(document.check().0, Some(0));
@@ -208,7 +204,7 @@ fn includes_are_followed_as_in_mdbook() {
             ("outer", "{{#include parts:a}}"),
             ("cycle", "{{#include cycle}}"),
         ] {
-            fs::write(document.folder.path().join(file), text).expect("a file");
+            document.folder.write(file, text);
         }
         document
     };

@@ -11,7 +11,7 @@
 //!
 //! `PAGE=capacity` selects the pages with that text in their path.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::{env, fs};
 
 use super::pages::{self, Fence, assert_current, fences, path, read};
@@ -73,7 +73,7 @@ fn follow(page: &Path) {
     }
     assert_current(page, &(expected + &text[copied..]));
 
-    for entry in fs::read_dir(reader.shell.folder()).expect("a folder") {
+    for entry in fs::read_dir(reader.shell.folder.path()).expect("a folder") {
         let entry = entry.expect("an entry");
         if entry.path().extension().is_some_and(|extension| extension == "svg") {
             assert_current(&path("docs/pictures").join(entry.file_name()), &read(&entry.path()));
@@ -83,7 +83,7 @@ fn follow(page: &Path) {
 
 struct Reader {
     shell: Shell,
-    last_saved: Option<PathBuf>,
+    last_saved: Option<String>,
 }
 
 impl Reader {
@@ -96,10 +96,8 @@ impl Reader {
         let name = sentence.and_then(|sentence| sentence.rsplit('`').next());
         let Some(name) = name.filter(|name| name.contains('.')) else { return };
 
-        let file = self.shell.folder().join(name);
-        fs::create_dir_all(file.parent().expect("a folder")).expect("the folder can be made");
-        fs::write(&file, fence.code).expect("the file can be written");
-        self.last_saved = Some(file);
+        self.shell.folder.write(name, fence.code);
+        self.last_saved = Some(name.into());
     }
 
     fn edit(&self, diff: &str) {
@@ -108,11 +106,11 @@ impl Reader {
             lines.map(|line| &line[1..]).collect()
         };
         let file = self.last_saved.as_ref().expect("a diff follows a file");
-        let text = read(file);
+        let text = self.shell.folder.read(file);
         let old = side_without('+');
 
         assert_eq!(text.matches(&old).count(), 1, "this diff does not apply:\n{diff}");
-        fs::write(file, text.replace(&old, &side_without('-'))).expect("the file can be written");
+        self.shell.folder.write(file, &text.replace(&old, &side_without('-')));
     }
 
     /// The commands of a transcript, each with what it prints now.
@@ -170,7 +168,7 @@ fn shorten_links(output: &str) -> String {
 #[test]
 fn a_transcript_gets_the_real_output_and_status() {
     let mut reader = Reader::new();
-    fs::write(reader.shell.folder().join("a"), "1\n2\n3\n").expect("a file");
+    reader.shell.folder.write("a", "1\n2\n3\n");
     let stale = "$ cat a\n7\n…\n$ grep 4 a\nold\n$ echo $?\n0\n";
     assert_eq!(reader.transcript(stale), "$ cat a\n1\n…\n$ grep 4 a\n$ echo $?\n1\n");
 }

@@ -9,8 +9,8 @@ use rmcp::service::RunningService;
 use rmcp::transport::TokioChildProcess;
 use rmcp::{RoleClient, ServiceExt};
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
+use super::repository::Folder;
 use crate::common::{has, starts};
 
 /// A lending library.
@@ -43,7 +43,7 @@ until 5s
 /// A client, and its server in an empty folder.
 struct Session {
     client: RunningService<RoleClient, ()>,
-    folder: TempDir,
+    folder: Folder,
     #[cfg_attr(
         not(target_os = "linux"),
         expect(dead_code, reason = "only /proc shows its children")
@@ -53,9 +53,9 @@ struct Session {
 
 impl Session {
     async fn start(flags: &[&str]) -> Session {
-        let folder = tempfile::tempdir().expect("a folder");
+        let folder = Folder::with(&[]);
         let mut command = tokio::process::Command::new(env!("CARGO_BIN_EXE_faultline"));
-        command.arg("mcp").args(flags).current_dir(&folder);
+        command.arg("mcp").args(flags).current_dir(folder.path());
         let transport = TokioChildProcess::new(command).expect("the program is built");
         let server = transport.id().expect("it runs");
         Session { client: ().serve(transport).await.expect("it initialises"), folder, server }
@@ -130,5 +130,5 @@ async fn five_calls_lead_from_a_compose_file_to_a_broken_promise_and_its_checked
     let check = session.report("check", json!({"scenario": repaired})).await;
     starts(&check, "Passed.\n125 requests succeeded");
     has(&check, "\nno violation of 2 properties");
-    assert_eq!(std::fs::read_dir(&session.folder).expect("a folder").count(), 0);
+    assert_eq!(std::fs::read_dir(session.folder.path()).expect("a folder").count(), 0);
 }

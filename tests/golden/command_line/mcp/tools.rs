@@ -120,7 +120,7 @@ async fn import_follows_references_to_given_files_and_never_to_the_disk() {
         extended:\n    extends: {file: base.yaml, service: base}\n  variable:\n    image: ${IMAGE:-app}\n";
     let traces = ["service included", "store extended", "broker listed", "cache variable"];
     for (name, text) in others {
-        fs::write(session.folder.path().join(name), text).expect("a file");
+        session.folder.write(name, text);
     }
     for folder in [String::new(), format!("{}/", session.folder.path().display())] {
         let file =
@@ -146,8 +146,7 @@ async fn a_scenario_is_a_text_a_link_or_a_story() {
         assert_eq!(session.report("check", json!({"scenario": scenario})).await, expected);
     }
     // The command would prefer this file to the story.
-    fs::create_dir(session.folder.path().join("raft")).expect("a folder");
-    fs::write(session.folder.path().join("raft/split-brain"), DESIGN).expect("a file");
+    session.folder.write("raft/split-brain", DESIGN);
     starts(&session.report("check", json!({"scenario": "raft/split-brain"})).await, "Failed.\n");
 }
 
@@ -264,12 +263,9 @@ async fn a_picture_is_text_unless_an_svg_is_asked_for() {
 #[tokio::test]
 async fn no_argument_becomes_a_path_or_a_flag() {
     let session = Session::start(&[]).await;
-    let file = session.folder.path().join("desk.faultline");
-    fs::write(&file, DESIGN).expect("a file");
+    let file = session.folder.save("desk.faultline", DESIGN);
     for tool in ["check", "review", "why", "fix", "picture"] {
-        for scenario in
-            ["desk.faultline", &file.display().to_string().replace(' ', ""), "-", "--help"]
-        {
+        for scenario in ["desk.faultline", &file.replace(' ', ""), "-", "--help"] {
             has(&session.error(tool, json!({"scenario": scenario})).await, "so pass the text");
         }
     }
@@ -284,7 +280,7 @@ async fn no_argument_becomes_a_path_or_a_flag() {
         }
         starts(&session.error("reference", json!({"topic": value})).await, "There is no topic ");
     }
-    assert_eq!(fs::read_dir(&session.folder).expect("a folder").count(), 1);
+    assert_eq!(fs::read_dir(session.folder.path()).expect("a folder").count(), 1);
 }
 
 #[tokio::test]

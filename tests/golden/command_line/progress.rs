@@ -1,10 +1,11 @@
 //! A long command reports its progress without a terminal. Each test waits for the first report, and then stops it.
 
-use std::io::{BufRead, BufReader, Read, Write};
+use std::io::Write;
 use std::process::{Child, Command};
 
 use serde_json::{Value, json};
 
+use super::repository::nth_line;
 use crate::common::program::{self, PROGRAM};
 
 const LONG: &str = "faultline 3\npattern design\nload users open 5000/s\n  do api.get\n\
@@ -12,13 +13,6 @@ const LONG: &str = "faultline 3\npattern design\nload users open 5000/s\n  do ap
 
 fn start(args: &[&str]) -> Child {
     program::start(Command::new(PROGRAM).args(args).env("FAULTLINE_PROGRESS", "1"))
-}
-
-fn nth_line(stream: impl Read, index: usize, mut program: Child) -> String {
-    let line = BufReader::new(stream).lines().nth(index);
-    program.kill().unwrap();
-    program.wait().unwrap();
-    line.expect("a line").unwrap()
 }
 
 #[test]

@@ -1,9 +1,10 @@
 //! Temporary folders in which the program runs, and git repositories for the tests of pull requests.
 
 use std::fs;
+use std::io::{BufRead, BufReader, Read};
 use std::ops::Deref;
 use std::path::Path;
-use std::process::Command;
+use std::process::{Child, Command};
 
 use tempfile::TempDir;
 
@@ -142,4 +143,12 @@ pub fn command(program: &str, folder: &Path) -> Command {
 
 pub fn printed(command: &mut Command) -> Printed {
     decoded(command.output().expect("the program starts"))
+}
+
+/// Waits for a line of a program that would run on, and then stops it.
+#[track_caller]
+pub fn nth_line(stream: impl Read, index: usize, mut program: Child) -> String {
+    let line = BufReader::new(stream).lines().nth(index);
+    program.kill().and_then(|()| program.wait()).expect("it stops");
+    line.expect("a line").expect("text")
 }

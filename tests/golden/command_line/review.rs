@@ -1,12 +1,9 @@
 //! The command `review`.
 
-use std::io::{BufRead, BufReader};
-use std::process::Stdio;
-
 use serde_json::Value;
 
-use super::repository::Repository;
-use crate::common::program::{BROKEN, finding, json_rows, printed, refusal};
+use super::repository::{Repository, nth_line};
+use crate::common::program::{BROKEN, finding, json_rows, printed, refusal, start};
 use crate::common::{has, starts};
 use crate::shell::Shell;
 
@@ -195,14 +192,8 @@ fn a_long_review_begins_with_the_work_ahead() {
         ("calm.faultline --seeds 5000", ["5,000 seeds", "--seeds 1", "a lower rate"], "think="),
         ("--base main --annotations", ["::notice", "busy.faultline", "--for"], "--shard"),
     ] {
-        let mut review = repository.program();
-        review.arg("review").args(args.split(' ')).stdout(Stdio::null()).stderr(Stdio::piped());
-        let mut child = review.spawn().expect("it starts");
-        let first = BufReader::new(child.stderr.take().expect("a pipe")).lines().next();
-        child.kill().expect("it can be stopped");
-        child.wait().expect("it ends");
-
-        let notice = first.expect("a notice").expect("text");
+        let mut review = start(repository.program().arg("review").args(args.split(' ')));
+        let notice = nth_line(review.stderr.take().expect("a pipe"), 0, review);
         assert!(present.iter().all(|part| notice.contains(part)), "{notice}");
         assert!(!notice.contains(absent), "{notice}");
     }

@@ -1,12 +1,10 @@
 //! `-h` fits a screen, and its examples work as they are printed.
 
 use std::fs;
-use std::io::{BufRead, BufReader};
-use std::process::Stdio;
 
 use super::help::commands;
-use super::repository::{Folder, printed};
-use crate::common::program::out;
+use super::repository::{Folder, nth_line, printed};
+use crate::common::program::{out, start};
 
 const SHOP: &str = "\
 faultline 3
@@ -64,11 +62,9 @@ fn run_example(example: &str, folder: &Folder) {
     }
 
     if words[0] == "open" {
-        program.args(["--no-browser", "--port", "0"]).stdout(Stdio::piped()).stderr(Stdio::null());
-        let mut server = program.spawn().unwrap();
-        let address = BufReader::new(server.stdout.take().unwrap()).lines().next();
-        server.kill().and_then(|()| server.wait()).unwrap();
-        assert!(address.expect(example).unwrap().starts_with("http://127.0.0.1:"));
+        let mut server = start(program.args(["--no-browser", "--port", "0"]));
+        let address = nth_line(server.stdout.take().unwrap(), 0, server);
+        assert!(address.starts_with("http://127.0.0.1:"), "{example}");
         return;
     }
 

@@ -2,9 +2,9 @@
 
 use serde_json::Value;
 
+use super::pull_requests::{FEW, changed};
 use super::repository::{Repository, SHOP, document};
 
-const FEW: &[&str] = &["--seeds", "2"];
 const ONCE: &str = "promise paid at most once\n";
 const AVAILABLE: &str = "promise 99% of users succeed\n";
 const TOO_FAST: &str = "promise p50 of users < 1ms\n";
@@ -69,8 +69,7 @@ fn a_design_that_needs_an_old_default_fails_only_the_change_that_brings_it() {
     let (status, comment, _) = repository.review(FEW);
     assert!(status == Some(1) && comment.contains("**Unproven:** passes only with"), "{comment}");
 
-    let repository = Repository::with(&[("likes.faultline", FLATTERED)]);
-    repository.write("likes.faultline", &FLATTERED.replace("30/s", "29/s"));
+    let repository = changed(FLATTERED, &FLATTERED.replace("30/s", "29/s"));
     assert_eq!(repository.review(FEW).0, Some(0));
 }
 
@@ -102,8 +101,7 @@ fn a_new_fence_or_branch_fails_unless_its_violation_is_expected() {
     repository.write("shop.md", &(document("expect=promise-1", &late) + &first));
     assert_verdict(&repository, &[], 0, "1 implied promise broken; 1 promise broken as expected");
 
-    let repository = Repository::with(&[("shop.faultline", SHOP)]);
-    repository.write("shop.faultline", &format!("{SHOP}branch Outage from 0s\nat 1s crash bank\n"));
+    let repository = changed(SHOP, &format!("{SHOP}branch Outage from 0s\nat 1s crash bank\n"));
     assert_eq!(repository.review(FEW).0, Some(1));
 }
 
@@ -128,7 +126,7 @@ fn promises_keep_their_results_when_they_are_added_removed_reordered_or_reworded
         (shop(ONCE), without_key(&extended), "unchanged"),
         (extended.clone(), without_key(&shop(ONCE)), "unchanged"),
     ] {
-        let repository = Repository::changed("shop.faultline", &before, &after);
+        let repository = changed(&before, &after);
         let (status, out, errors) = repository.review(&["--seeds", "1", "--json"]);
         assert_eq!(status, Some(1), "{after}{errors}");
 
@@ -143,8 +141,7 @@ fn promises_keep_their_results_when_they_are_added_removed_reordered_or_reworded
 
 #[test]
 fn a_design_whose_base_does_not_run_has_to_pass_as_a_new_one() {
-    let repository = Repository::with(&[("shop.faultline", &SHOP.replace("external", "extrnal"))]);
-    repository.write("shop.faultline", &charging_twice(&shop(ONCE)));
+    let repository = changed(&SHOP.replace("external", "extrnal"), &charging_twice(&shop(ONCE)));
     let headline = "this change adds 1 broken promise; 1 design without a base that runs";
     assert_verdict(&repository, &[], 1, headline);
 }

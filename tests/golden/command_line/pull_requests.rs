@@ -23,7 +23,7 @@ promise p99 of users < 300ms
 until 5s
 ";
 
-const FEW: &[&str] = &["--seeds", "2"];
+pub const FEW: &[&str] = &["--seeds", "2"];
 
 fn single_api() -> String {
     WEB.replace(" replicas=2", "")
@@ -44,7 +44,7 @@ fn designs(repository: &Repository, args: &[&str]) -> (Option<i32>, Vec<Value>) 
     (status, rows.filter(|it| it["type"] == "design").collect())
 }
 
-fn changed(before: &str, after: &str) -> Repository {
+pub fn changed(before: &str, after: &str) -> Repository {
     Repository::changed("shop.faultline", before, after)
 }
 

@@ -95,7 +95,7 @@ const PAGE: &str = "faultline-page";
 
 /// With the Rust version in Cargo.toml, warnings are errors. Newer versions may have new lints, so
 /// there warnings are only printed.
-fn lint(args: &[&str]) -> Result<()> {
+pub fn lint(args: &[&str]) -> Result<()> {
     let mut clippy = sh::cargo();
     clippy.arg("clippy").args(args);
     if rustup::is_pinned() {

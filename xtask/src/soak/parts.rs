@@ -193,13 +193,7 @@ fn check_for_windows() -> sh::Result<()> {
     const WINDOWS: &str = "x86_64-pc-windows-msvc";
     rustup::ensure_for_checks()?;
     rustup::ensure_target(WINDOWS)?;
-
-    let mut clippy = sh::cargo();
-    clippy.args(["clippy", "--workspace", "--all-targets", "--keep-going", "--target", WINDOWS]);
-    if rustup::is_pinned() {
-        clippy.args(["--", "--deny", "warnings"]);
-    }
-    sh::run(&mut clippy)
+    suites::lint(&["--workspace", "--all-targets", "--keep-going", "--target", WINDOWS])
 }
 
 fn missing_postgres() -> Vec<&'static str> {

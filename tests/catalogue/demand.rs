@@ -5,7 +5,7 @@ use observer::{Headline, Kind, Service, Tone};
 use run::Sim;
 use scenario::Scenario;
 
-use crate::common::finished;
+use crate::common::{finished, has, starts};
 
 fn parse(lines: &str) -> Result<Scenario, String> {
     Scenario::parse(&format!("faultline 5\n{lines}\n"), catalogue::ALL)
@@ -121,10 +121,8 @@ fn demand_that_starts_later_leaves_the_past_as_it_was_and_survives_seeking() {
 #[test]
 fn only_a_scenario_with_demand_is_written_in_version_5() {
     let text = parse(COMMITS).unwrap().to_text();
-    assert!(
-        text.starts_with("faultline 5\n")
-            && text.contains("demand every=500ms deadline=1s: begin\n")
-    );
+    starts(&text, "faultline 5\n");
+    has(&text, "demand every=500ms deadline=1s: begin\n");
     assert!(parse("pattern raft").unwrap().to_text().starts_with("faultline 1\n"));
 }
 

@@ -1,6 +1,6 @@
 //! Work that is given up, destroyed or left behind: each shows in the verdicts, the headline or the metrics.
 
-use crate::common::{assessment, run};
+use crate::common::{assessment, run, starts};
 use compare::statistics::{RunStatistics, statistics};
 use observer::Headline;
 use run::assessment::PropertyResult::{Holds, Limitation, Pending};
@@ -19,10 +19,7 @@ fn a_dead_letter_leads_the_headline_and_counts_once() {
     for groups in [1, 2] {
         let publish = format!("delivery groups={groups} every=0ms\nat 1s input p0 publish");
         let said = headline(&format!("{publish} poison"));
-        assert!(
-            said.starts_with("1 message was left unprocessed in the dead-letter queue"),
-            "{said}"
-        );
+        starts(&said, "1 message was left unprocessed in the dead-letter queue");
         assert!(!headline(&publish).contains("dead-letter"));
     }
 }

@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use crate::common::program::{Printed, printed};
+use crate::common::starts;
 
 /// Two transactions, neither of which has seen the other.
 const SKEW: &str = "\
@@ -63,9 +64,7 @@ fn each_consistency_model_of_a_list_has_its_result() {
     assert_eq!(with("strong-snapshot-isolation").0, Some(0));
     let (status, _, err) = with("serializable,acid");
     assert_eq!(status, Some(2));
-    assert!(
-        err.starts_with("--consistency-models: There is no consistency model “acid”; expected")
-    );
+    starts(&err, "--consistency-models: There is no consistency model “acid”; expected");
 }
 
 /// A read misses an append that another process had completed.

@@ -1,5 +1,6 @@
 //! What clients saw: commands report it before the verdicts, also where the pattern promises nothing.
 
+use crate::common::has;
 use crate::common::program::{out, printed};
 use serde_json::{Value, json};
 
@@ -32,9 +33,7 @@ fn assert_reports(scenario: &str, words: &str) {
 fn an_allowed_loss_comes_before_the_verdicts() {
     let checked = out(&["check", "-"], FIRE_AND_FORGET);
     assert!(checked.starts_with(&format!("-: {LOSS}\n-: clients: {COUNT}\n")), "{checked}");
-    assert!(
-        out(&["run", "-"], FIRE_AND_FORGET).contains(&format!("\n\n{LOSS}\nclients: {COUNT}\n"))
-    );
+    has(&out(&["run", "-"], FIRE_AND_FORGET), &format!("\n\n{LOSS}\nclients: {COUNT}\n"));
     assert!(out(&["export", "-", "--as", "svg"], FIRE_AND_FORGET).contains(LOSS));
 }
 
@@ -222,10 +221,7 @@ fn history(scenario: &str) -> String {
 fn a_checker_finds_the_harm_in_the_exported_history() {
     for (level, status) in [("read-committed", 1), ("serializable", 0)] {
         let history = history(&format!("isolation level={level} {TWO_UPDATES}"));
-        assert!(
-            history.contains(":type :ok, :f :txn, :value [[:r :x 10] [:w :x 11]]"),
-            "{history}"
-        );
+        has(&history, ":type :ok, :f :txn, :value [[:r :x 10] [:w :x 11]]");
         assert_eq!(
             printed(&["check-history", "-", "--model", "rw-register"], &history).0,
             Some(status)

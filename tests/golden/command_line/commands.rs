@@ -115,10 +115,8 @@ fn links_are_made_opened_and_run() {
     assert!(link.starts_with("https://example.org/#1") && link.ends_with(&stamp), "{link}");
     assert_eq!(out(&["digest", link.trim_end()], ""), digest);
     let opened = out(&["unlink", link.trim_end()], "");
-    assert!(
-        opened.starts_with("# Opens at 0.7s; the digest of engine ") && opened.ends_with(BROKEN),
-        "{opened}"
-    );
+    starts(&opened, "# Opens at 0.7s; the digest of engine ");
+    assert!(opened.ends_with(BROKEN), "{opened}");
     assert_eq!(out(&["digest", "-"], &opened), digest);
 }
 

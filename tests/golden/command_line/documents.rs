@@ -5,6 +5,7 @@ use std::path::Path;
 
 use super::repository::Folder;
 use crate::common::program::{BROKEN, fenced, finding, json_rows, out, printed, refusal};
+use crate::common::starts;
 use serde_json::{Value, json};
 
 const SOUND: &str = "faultline 1\ntitle Who's leading?\npattern raft nodes=3\nseed 1\nuntil 1s\n";
@@ -65,10 +66,7 @@ fn a_block_is_the_same_in_every_container_and_encoding() {
             };
             assert_eq!(out(&["digest", &folder.save("a.md", saved(&good))], ""), digest);
             let error = refusal(&["run", "-"], &saved(&bad));
-            assert!(
-                error.starts_with(&format!("-:6:{}: There is no", 9 + others.len())),
-                "{error}"
-            );
+            starts(&error, &format!("-:6:{}: There is no", 9 + others.len()));
         }
     }
     let utf_16: Vec<u8> =

@@ -1,5 +1,6 @@
 //! The command `explore` as users and build servers use it.
 
+use crate::common::has;
 use crate::common::program::{Printed, out, printed, refusal};
 
 const FORGETFUL: &str = "\
@@ -37,11 +38,8 @@ fn what_is_broken_is_printed_as_a_scenario_that_breaks_it() {
 fn the_result_without_violations_names_the_limits() {
     let text = out(&["explore", "raft", "--depth", "4"], "");
     assert!(text.starts_with("no violation within 4 steps\n"), "{text}");
-    assert!(
-        text.contains(" distinct states, ")
-            && text.contains("depth 5; the chance that a state was missed is 1 in "),
-        "{text}"
-    );
+    has(&text, " distinct states, ");
+    has(&text, "depth 5; the chance that a state was missed is 1 in ");
 
     let (status, text, _) = explore(&["raft", "--states", "100"], "");
     assert!(text.contains("where the state limit was reached"), "{text}");

@@ -95,12 +95,9 @@ fn one_repair_takes_a_few_lines_below_the_cause_and_its_cure() {
     let report = fix(&[]);
     let paragraphs: Vec<&str> = report.split("\n\n").collect();
     let [cause, cure, repair] = paragraphs[..] else { panic!("{report}") };
-    assert!(
-        cause.contains("\nBecause ")
-            && cure.starts_with("Cure: ")
-            && cure.contains("faultline open "),
-        "{report}"
-    );
+    has(cause, "\nBecause ");
+    starts(cure, "Cure: ");
+    has(cure, "faultline open ");
     let sentences = repair.lines().filter(|line| !line.trim_start().starts_with(['+', '-']));
     assert!(repair.starts_with("Repair: ") && sentences.count() <= 6, "{report}");
 }

@@ -3,6 +3,7 @@
 use std::fs;
 
 use super::repository::{self, Folder};
+use crate::common::has;
 use crate::common::program::{PROGRAM, out, printed, refusal};
 
 const COMPOSE: &str = include_str!("../../../src/designs/import/tests/examples/shop.yml");
@@ -98,9 +99,7 @@ fn arrows_are_listed_and_corrected() {
 
     let design = out(&["import", "-", "--arrow", "web:ads=optional"], diagram);
     assert!(design.contains("fallback"), "{design}");
-    assert!(
-        printed(&["import", "-", "--arrow", "web=optional"], diagram).2.contains("FROM:TO=KIND")
-    );
+    has(&printed(&["import", "-", "--arrow", "web=optional"], diagram).2, "FROM:TO=KIND");
 }
 
 #[test]

@@ -293,9 +293,9 @@ fn attributes_choose_the_picture_and_state_the_expectation() {
     );
     let text = document.render();
     let picture = |file| fs::read_to_string(document.picture(file)).expect("a picture");
-    assert!(
-        picture("early-light.svg")
-            .starts_with(&out(&["export", "-", "--as", "svg", "--at", "0.2s"], BROKEN))
+    starts(
+        &picture("early-light.svg"),
+        &out(&["export", "-", "--as", "svg", "--at", "0.2s"], BROKEN),
     );
     has(&picture("busy-dark.svg"), "<animate");
     starts(&out(&["unlink", link(&text)], ""), "# Opens at ");

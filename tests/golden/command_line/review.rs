@@ -118,11 +118,8 @@ service worker replicas=2 workers=1\n  on jobs.new: work 150ms\nedge users -> jo
 
     let (status, text, _) = review(&["--markdown"]);
     has(&text, "\n- 1 finding about capacity, and none from ");
-    assert!(
-        text.contains("### 1. Too little capacity with `worker0` down\n")
-            && !text.contains("faultline fix"),
-        "{text}"
-    );
+    has(&text, "### 1. Too little capacity with `worker0` down\n");
+    assert!(!text.contains("faultline fix"), "{text}");
     assert_eq!(status, Some(0));
 
     let (_, lines, _) = review(&["--json", "--findings"]);

@@ -133,9 +133,8 @@ fn the_table_of_questions_and_options_is_in_both_documents() {
     let input =
         super::compare::WHAT_IF.replacen("until 3s", "promise 99% of users succeed\nuntil 3s", 1);
     let html = review(&input, &["--html", "--no-engine", "--repairs=0", "--page=https://a/"]);
-    assert!(
-        html.contains(">&lt;img src=x&gt; | @all (for good)</th>") && !html.contains("<img src=x")
-    );
+    has(&html, ">&lt;img src=x&gt; | @all (for good)</th>");
+    assert!(!html.contains("<img src=x"));
     assert_eq!(html.matches(">Open</a>").count(), 3);
     let markdown = review(&input, &["--markdown", "--repairs=0"]);
     has(&markdown, "| Does not apply · This option lacks what fails here |");

@@ -2,6 +2,7 @@
 
 use super::render::{Document, QUIET, to_html};
 use super::repository::{self, Repository, SHOP};
+use crate::common::has;
 use crate::common::program::{BROKEN, fenced, out, printed, refusal};
 
 const END: &str = "<!-- faultline:end -->";
@@ -75,9 +76,7 @@ fn words_typed_into_a_sentence_stop_the_command() {
         old.replace("** [", "** Fine. ["),
         old.replace(item, &format!("{item}, which is fine")),
     ] {
-        assert!(
-            Document::new(edited).refusal().contains("This generated sentence has been edited")
-        );
+        has(&Document::new(edited).refusal(), "This generated sentence has been edited");
     }
 
     let outdated = Document::new(old.replace(item, "- Violated at 9s: Old, which is fine"));
@@ -237,8 +236,6 @@ fn a_review_skips_unrelated_markdown_and_includes_only_what_git_sees() {
     repository.write("book/a.md", &chapter.replace("shop.txt", "hidden"));
     repository.write("binary.md", &format!("{chapter}\0"));
     let (_, _, errors) = repository.review(&[]);
-    assert!(
-        errors.contains("the repository has no file") && errors.contains("binary.md"),
-        "{errors}"
-    );
+    has(&errors, "the repository has no file");
+    has(&errors, "binary.md");
 }

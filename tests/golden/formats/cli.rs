@@ -5,8 +5,8 @@ use std::fs;
 use export::{FORMATS, Format};
 
 use crate::command_line::repository::Folder;
-use crate::common::program::{self, Printed, printed};
-use crate::common::story;
+use crate::common::program::{self, Printed, printed, refusal};
+use crate::common::{has, story};
 
 const SHORT: &str = "\
 faultline 1
@@ -47,17 +47,11 @@ fn a_moving_picture_is_of_a_stretch_that_is_neither_empty_nor_too_long() {
     let part = out(&["-", "--as", "animated-svg", "--from", "0.2s", "--to", "0.4s"]);
     assert!(part.contains("<desc>Raft from 0.200 s to 0.400 s. "));
     assert!(part.contains("repeatCount=\"indefinite\"") && part.contains("<metadata>#1"));
-    let (status, _, err) = export(&["-", "--as", "animated-svg", "--to", "0s"], SHORT);
-    assert_eq!(
-        (status, err.trim_end()),
-        (Some(2), "-: No message is sent from 0s to 0s: choose a longer time range")
-    );
+    let sentence = refusal(&["export", "-", "--as", "animated-svg", "--to", "0s"], SHORT);
+    assert_eq!(sentence, "-: No message is sent from 0s to 0s: choose a longer time range");
     let long = "faultline 1\npattern raft\nseed 1\nuntil 20s\n";
-    let (status, _, err) = export(&["-", "--as", "animated-svg"], long);
-    assert!(
-        status == Some(2) && err.contains("can show 800: choose a shorter time range"),
-        "{err}"
-    );
+    let sentence = refusal(&["export", "-", "--as", "animated-svg"], long);
+    has(&sentence, "can show 800: choose a shorter time range");
 }
 
 #[test]

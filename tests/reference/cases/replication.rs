@@ -1,6 +1,6 @@
 //! Verdicts of the patterns of replication and of the Paxos family, at settings and faults that no story has.
 
-use crate::common::{assessment, result, run, seeds};
+use crate::common::{assessment, result, run, seeds, starts};
 use crate::random_search;
 use kernel::history::{Call, Outcome};
 use kernel::record::EventKind;
@@ -72,9 +72,7 @@ fn quorums_run_as_written_and_a_stale_read_names_them() {
     let sim = run(&lines("read_quorum=1"));
     let stale = assessment(sim.as_ref(), "reads-see-writes");
     assert_eq!((stale.result, sim.remarks()), (OutsideFaultModel, &[][..]));
-    assert!(
-        stale.reason.expect("a reason").starts_with("read_quorum=1 plus write_quorum=2 is not")
-    );
+    starts(&stale.reason.expect("a reason"), "read_quorum=1 plus write_quorum=2 is not");
     assert_eq!(result(&lines("read_quorum=2"), "reads-see-writes"), Holds);
     assert_eq!(result(&lines("read_quorum=2"), "sloppy-reads-see-writes"), NotApplicable);
 }

@@ -4,7 +4,8 @@ use kernel::time::{Duration, Time};
 use observer::{Harm, Service};
 
 use super::report;
-use crate::common::scenario;
+use crate::common::{assessment, scenario};
+use crate::figures::illustrated;
 
 fn start(lines: &str) -> Box<dyn run::Sim> {
     scenario(&format!("pattern {lines}\nuntil 8s\n")).start().expect("a run")
@@ -176,10 +177,8 @@ fn a_sentence_does_not_mention_what_is_switched_off() {
         ),
     ] {
         for without in [String::new(), format!("without {safeguard}\n")] {
-            let mut sim = start(&format!("{pattern}\n{without}{actions}"));
-            sim.illustrate()
-                .and_then(|()| sim.seek(Time::ZERO + Duration::secs(1)))
-                .expect("it is short");
+            let scenario = scenario(&format!("pattern {pattern}\n{without}{actions}\nuntil 8s\n"));
+            let sim = illustrated(&scenario, Time::ZERO + Duration::secs(1));
             let sentence = sim.figure().expect("a figure").sentence;
             assert_eq!(sentence.contains(words), without.is_empty(), "{without}{sentence}");
         }
@@ -196,7 +195,6 @@ fn a_loss_breaks_its_property_although_the_store_stays_down() {
     ] {
         let mut sim = start(&format!("{lines}\nat 0.1s input c0 put x=1"));
         sim.seek(Time::ZERO + Duration::secs(2)).expect("it is short");
-        let found = sim.assess().into_iter().find(|found| found.property.id == property);
-        assert_eq!(found.map(|found| found.result.is_broken()), Some(is_broken), "{lines}");
+        assert_eq!(assessment(sim.as_ref(), property).result.is_broken(), is_broken, "{lines}");
     }
 }

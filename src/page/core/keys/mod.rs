@@ -27,110 +27,54 @@ pub struct Key {
     pub command: fn() -> Command,
 }
 
+const fn key(
+    keys: &'static [&'static str],
+    name: &'static str,
+    help: &'static str,
+    command: fn() -> Command,
+) -> Key {
+    Key { keys, name, help, command }
+}
+
 /// The single-key shortcuts. They can be switched off, because speech input types letters.
 pub const KEYS: &[Key] = &[
-    Key { keys: &[" "], name: "Space", help: "Play or pause", command: || Command::TogglePlay },
-    Key {
-        keys: &[".", "ArrowRight"], name: ".  →", help: "Next event", command: || Command::Step
-    },
-    Key {
-        keys: &[",", "ArrowLeft"],
-        name: ",  ←",
-        help: "Step back",
-        command: || Command::StepBack,
-    },
-    Key {
-        keys: &["n"],
-        name: "N",
-        help: "Next step of the timeline",
-        command: || Command::NextMoment,
-    },
-    Key {
-        keys: &["p"],
-        name: "P",
-        help: "Previous step of the timeline",
-        command: || Command::PreviousMoment,
-    },
-    Key {
-        keys: &["Home"],
-        name: "Home",
-        help: "To the start",
-        command: || Command::Seek(Time::ZERO),
-    },
-    Key { keys: &["End"], name: "End", help: "To the end", command: || Command::SeekEnd },
-    Key {
-        keys: &["d"],
-        name: "D",
-        help: "Lanes, or the space-time diagram",
-        command: || Command::Timeline(TimelineCommand::Toggle),
-    },
-    Key { keys: &["u"], name: "U", help: "Run until …", command: || Command::OpenUntil(true) },
-    Key { keys: &["["], name: "[", help: "Slower", command: || Command::Faster(false) },
-    Key { keys: &["]"], name: "]", help: "Faster", command: || Command::Faster(true) },
-    Key {
-        keys: &["x", "X"],
-        name: "X",
-        help: "Cut tool: draw across links (with Shift: one way)",
-        command: || Command::ToggleCutTool,
-    },
-    Key {
-        keys: &["+", "="],
-        name: "+",
-        help: "Zoom in",
-        command: || Command::Stage(StageCommand::ZoomIn(true)),
-    },
-    Key {
-        keys: &["-", "_"],
-        name: "−",
-        help: "Zoom out",
-        command: || Command::Stage(StageCommand::ZoomIn(false)),
-    },
-    Key {
-        keys: &["0"],
-        name: "0",
-        help: "Show the whole stage",
-        command: || Command::Stage(StageCommand::Fit),
-    },
-    Key { keys: &["h"], name: "H", help: "Heal all", command: || Command::Heal },
-    Key {
-        keys: &["t"],
-        name: "T",
-        help: "Write a note",
-        command: || Command::Notes(NoteCommand::Write(None)),
-    },
-    Key {
-        keys: &["P"],
-        name: "Shift P",
-        help: "Present the notes as slides",
-        command: || Command::Present(PresentCommand::Start),
-    },
-    Key { keys: &["s"], name: "S", help: "Share this moment", command: || Command::Share },
-    Key {
-        keys: &["w"],
-        name: "W",
-        help: "Hide or show the panels",
-        command: || Command::Panels(PanelCommand::Toggle),
-    },
-    Key {
-        keys: &["/"],
-        name: "/",
-        help: "Search the events",
-        command: || Command::Panels(PanelCommand::Events(EventsCommand::Find)),
-    },
-    Key {
-        keys: &["e"],
-        name: "E",
-        help: "Edit the design's text, or the faults",
-        command: || Command::Editor(EditorCommand::Open),
-    },
-    Key {
-        keys: &["Delete", "Backspace"],
-        name: "Delete",
-        help: "Remove the selected card or edge",
-        command: || Command::Canvas(CanvasCommand::Delete(None)),
-    },
-    Key { keys: &["g"], name: "G", help: "All patterns", command: || Command::Gallery(true) },
-    Key { keys: &["?"], name: "?", help: "This list", command: || Command::Help(true) },
+    key(&[" "], "Space", "Play or pause", || Command::TogglePlay),
+    key(&[".", "ArrowRight"], ".  →", "Next event", || Command::Step),
+    key(&[",", "ArrowLeft"], ",  ←", "Step back", || Command::StepBack),
+    key(&["n"], "N", "Next step of the timeline", || Command::NextMoment),
+    key(&["p"], "P", "Previous step of the timeline", || Command::PreviousMoment),
+    key(&["Home"], "Home", "To the start", || Command::Seek(Time::ZERO)),
+    key(&["End"], "End", "To the end", || Command::SeekEnd),
+    key(&["d"], "D", "Lanes, or the space-time diagram", || {
+        Command::Timeline(TimelineCommand::Toggle)
+    }),
+    key(&["u"], "U", "Run until …", || Command::OpenUntil(true)),
+    key(&["["], "[", "Slower", || Command::Faster(false)),
+    key(&["]"], "]", "Faster", || Command::Faster(true)),
+    key(&["x", "X"], "X", "Cut tool: draw across links (with Shift: one way)", || {
+        Command::ToggleCutTool
+    }),
+    key(&["+", "="], "+", "Zoom in", || Command::Stage(StageCommand::ZoomIn(true))),
+    key(&["-", "_"], "−", "Zoom out", || Command::Stage(StageCommand::ZoomIn(false))),
+    key(&["0"], "0", "Show the whole stage", || Command::Stage(StageCommand::Fit)),
+    key(&["h"], "H", "Heal all", || Command::Heal),
+    key(&["t"], "T", "Write a note", || Command::Notes(NoteCommand::Write(None))),
+    key(&["P"], "Shift P", "Present the notes as slides", || {
+        Command::Present(PresentCommand::Start)
+    }),
+    key(&["s"], "S", "Share this moment", || Command::Share),
+    key(&["w"], "W", "Hide or show the panels", || Command::Panels(PanelCommand::Toggle)),
+    key(&["/"], "/", "Search the events", || {
+        Command::Panels(PanelCommand::Events(EventsCommand::Find))
+    }),
+    key(&["e"], "E", "Edit the design's text, or the faults", || {
+        Command::Editor(EditorCommand::Open)
+    }),
+    key(&["Delete", "Backspace"], "Delete", "Remove the selected card or edge", || {
+        Command::Canvas(CanvasCommand::Delete(None))
+    }),
+    key(&["g"], "G", "All patterns", || Command::Gallery(true)),
+    key(&["?"], "?", "This list", || Command::Help(true)),
 ];
 
 /// Groups of shortcuts, with the names of their keys. All others are in the group of the page.

@@ -137,7 +137,7 @@ impl Page<'_> {
         let here = side == self.model.panes.side();
         let form = || self.note_form().or_else(|| self.name_field());
         let over = here.then(form).flatten().or_else(|| self.menu(side));
-        let run = self.send.on(side, self.model.comparison.pair().is_some()).0;
+        let run = self.run_on(side);
         let verdicts = pane.session.verdicts();
         let strip = if is_drawing { self.canvas_strip() } else { self.strip(side, hint) };
         let foot = surroundings::foot(pane, run);
@@ -222,7 +222,7 @@ impl Page<'_> {
             node_groups: &pane.picture.shown().node_groups,
             diagram: pane.diagram.as_ref(),
             query: self.model.menu.query(),
-            run: self.send.on(side, self.model.comparison.pair().is_some()).0,
+            run: self.run_on(side),
             of,
             at,
             beside: pane.gestures.zoom().onto(at),

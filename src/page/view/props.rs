@@ -11,7 +11,6 @@ use page_core::model::{Model, Reviewer};
 use page_core::pane::Pane;
 use page_core::share::command::{HtmlRequest, HtmlStatus};
 use page_core::share::export_file::Exporter;
-use page_core::stage::pointer::PointerInput;
 use pattern::editor::Part;
 
 #[derive(Clone, Copy)]
@@ -75,6 +74,12 @@ impl Page<'_> {
         self.model.panes.active()
     }
 
+    /// The callback for the commands of a pane.
+    pub fn run_on(&self, side: Side) -> &Callback<Command> {
+        let is_compared = self.model.comparison.pair().is_some();
+        if is_compared { &self.send.runs[side.index()] } else { &self.send.run }
+    }
+
     /// Renders one of the tools, if they are loaded.
     pub fn tool(&self, view: fn(&Tools) -> View) -> Html {
         self.chunks.tools.map(|tools| view(tools)(self)).unwrap_or_default()
@@ -95,26 +100,13 @@ pub struct NodeRefs {
 /// parts again.
 pub struct Senders {
     pub run: Callback<Command>,
-    /// Takes the pointer events of a single stage.
-    pub point: Callback<PointerInput>,
+    /// Those of the two panes of a comparison, the left one first.
     runs: [Callback<Command>; 2],
-    points: [Callback<PointerInput>; 2],
 }
 
 impl Senders {
     pub fn new(run: Callback<Command>) -> Senders {
         let on = |side: Side| run.reform(move |it: Command| Command::On(side, Box::new(it)));
-        let runs = Side::BOTH.map(on);
-        let points = runs.each_ref().map(|run| run.reform(Command::Pointer));
-        Senders { point: run.reform(Command::Pointer), runs, points, run }
-    }
-
-    /// The callbacks for the commands and the pointer events of a pane. `two` says whether there
-    /// are two.
-    pub fn on(&self, side: Side, two: bool) -> (&Callback<Command>, &Callback<PointerInput>) {
-        match two {
-            true => (&self.runs[side.index()], &self.points[side.index()]),
-            false => (&self.run, &self.point),
-        }
+        Senders { runs: Side::BOTH.map(on), run }
     }
 }

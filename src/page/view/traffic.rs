@@ -19,7 +19,7 @@ pub fn traffic(page: &Page, side: Side) -> Html {
     let Some(bar) = TrafficBar::at(&pane.traffic, pane.session.now()) else {
         return html! { <p class="reading"><strong>{ "Traffic" }</strong>{ " No steady load to multiply" }</p> };
     };
-    let run = page.send.on(side, page.model.comparison.pair().is_some()).0.clone();
+    let run = page.run_on(side).clone();
     memo_of((bar.clone(), run.clone()), move || controls(&bar, side, &run.reform(Command::Review)))
 }
 

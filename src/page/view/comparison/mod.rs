@@ -59,7 +59,7 @@ impl Page<'_> {
         let chart = |side: Side| {
             let pane =
                 self.model.panes.on(side).filter(|_| !whole || side == self.model.panes.side())?;
-            let run = self.send.on(side, pair.is_some()).0.clone();
+            let run = self.run_on(side).clone();
             Some(html! {
                 <div class="lanes" ref={self.refs.timelines[side.index()].clone()} key={page_core::comparison::divergence::word(side)}>
                     if pane.timeline.visible() == VisiblePart::Steps {

@@ -44,7 +44,7 @@ pub fn consoles(page: &Page, side: Side) -> Html {
         steps: transcript::steps(pane),
         scenario: ByAddress(Rc::clone(pane.session.scenario())),
         list: side_id("statements", side == Side::B),
-        run: page.send.on(side, page.model.comparison.pair().is_some()).0.clone(),
+        run: page.run_on(side).clone(),
     })
 }
 

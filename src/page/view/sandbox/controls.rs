@@ -38,7 +38,7 @@ pub fn controls(page: &Page, side: Side) -> Html {
         is_live: pane.is_live(),
         is_inviting: pane.invitation().is_some(),
         is_second: side == Side::B,
-        run: page.send.on(side, page.model.comparison.pair().is_some()).0.clone(),
+        run: page.run_on(side).clone(),
     };
 
     // The caption has the response too, but screen readers are not told when a caption about the state changes.

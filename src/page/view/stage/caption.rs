@@ -24,7 +24,6 @@ impl Page<'_> {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
         let (caption, labels) = (pane.narration.caption().clone(), &pane.session.frame().labels);
         let has_path = side == Side::A && !self.model.browser.embedded && !standalone::is_on();
-        let is_compared = self.model.comparison.pair().is_some();
         memo(Line {
             // A story's captions tell its faults themselves.
             chips: if caption.source == Source::Live {
@@ -32,7 +31,7 @@ impl Page<'_> {
             } else {
                 Vec::new()
             },
-            edit: self.send.on(side, is_compared).0.clone(),
+            edit: self.run_on(side).clone(),
             finished_step: caption.finished_step.filter(|_| has_path),
             subject: caption.node.map(|it| labels.of(it).into()),
             caption,

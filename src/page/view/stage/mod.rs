@@ -58,7 +58,7 @@ impl Page<'_> {
     /// The stage of a pane.
     pub fn stage_view(&self, side: Side, around: StageSlots) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
-        let (run, pointed) = self.send.on(side, self.model.comparison.pair().is_some());
+        let run = self.run_on(side);
         let is_second = side == Side::B;
         let is_design = pane.stage().is_design();
         let id = |name: &'static str| side_id(name, is_second);
@@ -96,7 +96,7 @@ impl Page<'_> {
             pane.gestures.is_pushing().then_some("pushing"),
         );
         let canvas = &self.refs.stages[side.index()];
-        let listen = Listeners::new(canvas, pointed);
+        let listen = Listeners::new(canvas, &run.reform(Command::Pointer));
         let onkeydown = keys::pressed(canvas, run, move |at| zoom.back(at));
         let onfocusin = keys::focused(canvas, run);
         html! {

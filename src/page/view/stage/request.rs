@@ -23,7 +23,7 @@ const LISTED: usize = 2;
 
 pub fn card(page: &Page, side: Side) -> Html {
     let Some(pane) = page.model.panes.on(side) else { return html! {} };
-    let run = page.send.on(side, page.model.comparison.pair().is_some()).0;
+    let run = page.run_on(side);
     let act = run.reform(|command| Command::Review(ReviewCommand::Request(command)));
     let (requests, shows_machine) = (&pane.request, pane.shows_machine());
     let is_watched = page.model.is_watched();

@@ -52,7 +52,7 @@ impl Page<'_> {
     pub fn strip(&self, side: Side, hint: Html) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
         let is_compared = self.model.comparison.pair().is_some();
-        let run = self.send.on(side, is_compared).0;
+        let run = self.run_on(side);
         let finder = |diagram| memo(Finder::of(diagram, side == self.model.panes.side(), run));
 
         html! {

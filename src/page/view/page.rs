@@ -11,8 +11,7 @@ use crate::view::stage::menu::Menu;
 use crate::view::stage::{StageSlots, architecture, arrows, machine, naming, note, surroundings};
 use crate::view::timeline::tools;
 use crate::view::timeline::transport::{self, Transport};
-use crate::view::until::{self, UntilProps};
-use crate::view::{guide, notices};
+use crate::view::{guide, notices, until};
 use compare::Side;
 use page_core::notices::Notice;
 use page_core::panels::tab::MainTab;
@@ -29,7 +28,6 @@ impl Page<'_> {
         if self.model.browser.embedded {
             return self.embedded();
         }
-        let here = self.model.panes.are_two().then(|| self.model.panes.side());
         let scenario = self.pane().session.document();
         let info = Declared(self.pane().session.info());
         let [undo, redo] = self.model.undo_redo();
@@ -89,14 +87,7 @@ impl Page<'_> {
                 { memo(side) }
                 { self.timing(html! {
                     <>
-                        { closable(self.model.until.is_open(), until::until(&UntilProps {
-                            until: &self.model.until,
-                            scenario: self.pane().session.scenario(),
-                            frame: self.pane().session.frame(),
-                            selection: self.pane().selection(),
-                            side: here,
-                            run: &self.send.run,
-                        })) }
+                        { closable(self.model.until.is_open(), until::until(self)) }
                         { tools::before(self.model.comparison.before(), &self.send.run) }
                     </>
                 }) }

@@ -5,9 +5,8 @@ use crate::dom::platform;
 use crate::view::controls::{icon, icon_button, value_of};
 use kernel::prose::agree;
 use page_core::command::Command;
-use page_core::gallery::thumbnails::Thumbnails;
+use page_core::model::Model;
 use page_core::storage::command::StorageCommand;
-use page_core::storage::known::SavedWork;
 use page_core::storage::recent::{Item, NAME, RECENT, Recent, SHOWN, title_button};
 use scenario::Scenario;
 use view::icons;
@@ -15,44 +14,35 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
-pub struct RecentProps<'a> {
-    pub saved: &'a SavedWork,
-    pub has_unsaved_work: bool,
-    /// The key of the shown scenario, if it is saved.
-    pub current: Option<&'a str>,
-    pub thumbnails: &'a Thumbnails,
-    pub run: &'a Callback<Command>,
-}
-
 /// The dialog; empty while it is closed.
-pub fn recent(shown: &RecentProps) -> Html {
-    let act = shown.run.reform(Command::Storage);
+pub fn recent(model: &Model, run: &Callback<Command>) -> Html {
+    let act = run.reform(Command::Storage);
     let close = act.reform(|_: MouseEvent| StorageCommand::Recent(false));
     html! {
         <dialog id={RECENT} class="recent" aria-labelledby="recent-title"
             oncancel={act.reform(|_| StorageCommand::Recent(false))} onkeydown={Callback::from(press)}>
-            if let Some(recent) = shown.saved.recent() {
+            if let Some(recent) = model.saved.recent() {
                 <header>
                     <h2 id="recent-title">{ "Recent scenarios" }</h2>
                     { icon_button(icons::CLOSE, "Close", close) }
                 </header>
-                <ul>{ for recent.items.iter().map(|item| row(item, recent, shown, &act)) }</ul>
+                <ul>{ for recent.items.iter().map(|item| row(item, recent, model, &act)) }</ul>
                 if recent.older > 0 {
                     <button type="button" class="button" onclick={act.reform(|_: MouseEvent| StorageCommand::Older)}>
                         { format!("Show {} older", recent.older.min(SHOWN)) }
                     </button>
                 }
                 <p role="alert" class="refused">{ recent.refused.clone().unwrap_or_default() }</p>
-                { footer(recent, shown, &act) }
+                { footer(recent, model, &act) }
             }
         </dialog>
     }
 }
 
-fn row(item: &Item, recent: &Recent, shown: &RecentProps, act: &Callback<StorageCommand>) -> Html {
+fn row(item: &Item, recent: &Recent, model: &Model, act: &Callback<StorageCommand>) -> Html {
     let entry = &item.entry;
     let key = entry.key.clone();
-    let on_page = shown.current == Some(&key);
+    let on_page = model.saved.of(model.documents()).is_some_and(|shown| shown.key == key);
     let name = item.name.as_str();
     let under = match &item.read {
         Ok(scenario) => about(scenario, item, on_page),
@@ -65,11 +55,11 @@ fn row(item: &Item, recent: &Recent, shown: &RecentProps, act: &Callback<Storage
     };
     let do_it = |command: StorageCommand| act.reform(move |_: MouseEvent| command.clone());
     let what = if item.gone { "Restore" } else { "Remove" };
-    let picture = shown.thumbnails.of(&entry.value).cloned();
+    let picture = model.thumbnails.of(&entry.value).cloned();
     let thumbnail = html! { <span class="still">{ for picture.map(|src| html! { <img alt="" {src} /> }) }</span> };
     let under = html! {
         <span class="under">
-            if shown.saved.is_unsaved(&key) { <strong>{ "Not saved · " }</strong> }
+            if model.saved.is_unsaved(&key) { <strong>{ "Not saved · " }</strong> }
             { if item.gone { "Removed".into() } else { under } }
         </span>
     };
@@ -140,13 +130,13 @@ fn about(scenario: &Scenario, item: &Item, on_page: bool) -> String {
 }
 
 /// How safe the scenarios are, and the button that downloads them.
-fn footer(recent: &Recent, shown: &RecentProps, act: &Callback<StorageCommand>) -> Html {
-    if recent.items.is_empty() && !shown.has_unsaved_work {
+fn footer(recent: &Recent, model: &Model, act: &Callback<StorageCommand>) -> Html {
+    if recent.items.is_empty() && !model.has_unsaved_work() {
         return html! { <p class="sub">{ "Every change is saved in this browser immediately." }</p> };
     }
-    let sentence = if shown.has_unsaved_work {
+    let sentence = if model.has_unsaved_work() {
         "Some work is not saved: this browser’s storage is full or switched off."
-    } else if !shown.saved.may_be_evicted() {
+    } else if !model.saved.may_be_evicted() {
         "These scenarios are stored only in this browser."
     } else if platform::is_webkit() {
         "Storage is not persistent: Safari may delete these scenarios after seven days without a visit."

@@ -34,7 +34,7 @@ pub static TOOLS: Tools = Tools {
 };
 
 fn dialogs(page: &Page) -> Html {
-    let (model, session, run) = (page.model, &page.pane().session, &page.send.run);
+    let (model, run) = (page.model, &page.send.run);
     let help = {
         let (single_keys, run) = (model.browser.single_keys, run.clone());
         memo_of(single_keys, move || help::help(single_keys, &run))
@@ -42,22 +42,9 @@ fn dialogs(page: &Page) -> Html {
     html! {
         <>
             { help }
-            { choose::chooser(&choose::ChooserProps { error: model.comparison.chooser(), session, run }) }
-            { gallery::gallery(&gallery::GalleryProps {
-                gallery: model.gallery.as_ref(),
-                current: session.info().id,
-                thumbnails: &model.thumbnails,
-                tables: &model.tables,
-                docs: &model.docs,
-                run,
-            }) }
-            { recent::recent(&recent::RecentProps {
-                saved: &model.saved,
-                has_unsaved_work: model.has_unsaved_work(),
-                current: model.saved.of(model.documents()).map(|it| it.key.as_str()),
-                thumbnails: &model.thumbnails,
-                run,
-            }) }
+            { choose::chooser(page) }
+            { gallery::gallery(page) }
+            { recent::recent(model, run) }
             { importing::dialog(model.importing.as_ref(), model.saved.is_dragged_over(), run) }
         </>
     }

@@ -1,33 +1,21 @@
 //! The form “Run until”.
 
 use crate::view::controls::{field_of, icon, on_submit, typed, value_of};
-use compare::Side;
+use crate::view::props::Page;
 use kernel::time::Duration;
-use page_core::command::{Command, Selection};
+use page_core::command::Command;
 use page_core::comparison::divergence::word;
-use page_core::session::LONGEST;
-use page_core::until::{BUTTON, FIELD, Until};
+use page_core::pane::Pane;
+use page_core::session::{LONGEST, Session};
+use page_core::until::{BUTTON, FIELD};
 use pattern::declare::Tone;
 use run::condition::Condition;
-use run::frame::Frame;
-use scenario::Scenario;
 use view::icons;
 use yew::prelude::*;
 
-pub struct UntilProps<'a> {
-    pub until: &'a Until,
-    /// The scenario of the shown branch.
-    pub scenario: &'a Scenario,
-    pub frame: &'a Frame,
-    pub selection: Selection,
-    /// The searched pane, if there are two.
-    pub side: Option<Side>,
-    pub run: &'a Callback<Command>,
-}
-
 /// The button, and the form that it opens.
-pub fn until(shown: &UntilProps) -> Html {
-    let (until, run) = (shown.until, shown.run);
+pub fn until(page: &Page) -> Html {
+    let (until, run) = (&page.model.until, &page.send.run);
     let open = until.is_open();
     html! {
         <div class="until">
@@ -36,7 +24,7 @@ pub fn until(shown: &UntilProps) -> Html {
                 { icon(icons::NEXT) }<span class="long">{ "Run until …" }</span>
             </button>
             if open {
-                { form(shown) }
+                { form(page) }
             }
         </div>
     }
@@ -50,39 +38,40 @@ fn field(text: String, onchange: Callback<Event>) -> Html {
     }
 }
 
-fn form(shown: &UntilProps) -> Html {
-    let until = shown.until;
+fn form(page: &Page) -> Html {
+    let (until, run) = (&page.model.until, &page.send.run);
+    let scenario = page.pane().session.scenario();
     let looking = until.is_searching();
-    let onsubmit = on_submit(shown.run, move |event| {
+    let onsubmit = on_submit(run, move |event| {
         let text = field_of(event, "input").unwrap_or_default();
         Some(if looking { Command::CancelUntil } else { Command::RunUntil(text) })
     });
-    let onchange = shown.run.reform(|event: Event| Command::ChooseUntil(value_of(&event)));
-    let text = match (until.text(), &shown.scenario.goal) {
-        ("", Some(_)) => shown.scenario.end_in_words(&shown.scenario.end()),
+    let onchange = run.reform(|event: Event| Command::ChooseUntil(value_of(&event)));
+    let text = match (until.text(), &scenario.goal) {
+        ("", Some(_)) => scenario.end_in_words(&scenario.end()),
         (text, _) => text.to_string(),
     };
     html! {
         <div class="box until-box" role="dialog" aria-label="Run until"><form {onsubmit}>
             <label for={FIELD}><h2>{ "Run until" }</h2></label>
             <button type="button" class="button plain close" aria-label="Close" title="Close (Esc)"
-                onclick={shown.run.reform(|_| Command::OpenUntil(false))}>{ icon(icons::CLOSE) }</button>
+                onclick={run.reform(|_| Command::OpenUntil(false))}>{ icon(icons::CLOSE) }</button>
             <div class="stacked">
                 { field(text, onchange.clone()) }
                 <button type="submit" class="button">{ if looking { "Stop" } else { "Run" } }</button>
             </div>
-            if let Some(side) = shown.side {
-                <p class="help">{ format!("The condition applies to the {} run, which is active.", word(side)) }</p>
+            if page.model.panes.are_two() {
+                <p class="help">{ format!("The condition applies to the {} run, which is active.", word(page.model.panes.side())) }</p>
             }
             <p class="presets">
-                { for presets(shown).into_iter().map(|(name, words)| html! {
+                { for presets(&page.pane().session).into_iter().map(|(name, words)| html! {
                     <button key={name.clone()} type="button" class="button" title={format!("Run until {words}")}
-                        onclick={shown.run.reform(move |_| Command::RunUntil(words.clone()))}>{ name }</button>
+                        onclick={run.reform(move |_| Command::RunUntil(words.clone()))}>{ name }</button>
                 }) }
             </p>
             <select class="field" aria-label="Conditions" title="Conditions" {onchange}>
                 <option key="none" value="" selected=true disabled=true>{ "Choose a condition …" }</option>
-                { for choices(shown).into_iter().map(|(label, words)| options(label, words)) }
+                { for choices(page.pane()).into_iter().map(|(label, words)| options(label, words)) }
             </select>
             <p id="until-told" role="status">
                 if let Some(awaited) = until.awaited() {
@@ -96,8 +85,8 @@ fn form(shown: &UntilProps) -> Html {
 }
 
 /// The most frequent conditions as buttons: name, and condition or time.
-fn presets(shown: &UntilProps) -> Vec<(String, String)> {
-    let scenario = shown.scenario;
+fn presets(session: &Session) -> Vec<(String, String)> {
+    let scenario = session.scenario();
     let states = scenario.info().roles.iter().take(1).flat_map(|role| role.diagram.states);
     let important = states.filter(|it| matches!(it.tone, Tone::Leading | Tone::Trying | Tone::Bad));
     let result = important.take(3).map(|it| Condition::Enters(None, it.name));
@@ -105,7 +94,7 @@ fn presets(shown: &UntilProps) -> Vec<(String, String)> {
     let conditions = result.chain(rest).map(|it| scenario.condition_in_words(&it));
     let mut presets: Vec<(String, String)> = conditions.map(|it| (it.clone(), it)).collect();
     for seconds in [1, 10] {
-        let to = (shown.frame.now + Duration::secs(seconds)).min(LONGEST);
+        let to = (session.frame().now + Duration::secs(seconds)).min(LONGEST);
         presets.push((format!("{seconds} s on"), to.to_string()));
     }
     presets
@@ -120,10 +109,10 @@ fn options(label: &'static str, words: Vec<String>) -> Html {
 }
 
 /// The other conditions, grouped by kind: for the selected node or for any.
-fn choices(shown: &UntilProps) -> Vec<(&'static str, Vec<String>)> {
-    let UntilProps { scenario, frame, selection, .. } = shown;
+fn choices(pane: &Pane) -> Vec<(&'static str, Vec<String>)> {
+    let (scenario, frame) = (pane.session.scenario(), pane.session.frame());
     let info = scenario.info();
-    let node = selection.node().and_then(|id| frame.nodes.get(id.index()));
+    let node = pane.selection().node().and_then(|id| frame.nodes.get(id.index()));
     let (of, id) = (node.map(|node| usize::from(node.role)), node.map(|node| node.id));
     let roles = info.roles.iter().enumerate().filter(|(role, _)| of.is_none_or(|it| it == *role));
     let states = roles.flat_map(|(_, role)| role.diagram.states);

@@ -2,6 +2,7 @@
 
 use crate::dom::standalone;
 use crate::view::controls::{field_of, icon, on_submit};
+use crate::view::props::Page;
 use catalogue::CARDS;
 use page_core::command::Command;
 use page_core::comparison::CHOOSER;
@@ -11,21 +12,13 @@ use page_core::whatif::command::WhatIfCommand;
 use view::icons;
 use yew::prelude::*;
 
-pub struct ChooserProps<'a> {
-    /// Why the last choice was refused; the outer `None` means that the dialog is closed.
-    pub error: Option<&'a Option<String>>,
-    /// The session in the first pane.
-    pub session: &'a Session,
-    pub run: &'a Callback<Command>,
-}
-
-pub fn chooser(shown: &ChooserProps) -> Html {
-    let close =
-        shown.run.reform(|_: MouseEvent| Command::Comparison(ComparisonCommand::Choose(false)));
-    let cancel = shown.run.reform(|_| Command::Comparison(ComparisonCommand::Choose(false)));
+pub fn chooser(page: &Page) -> Html {
+    let (session, run) = (&page.pane().session, &page.send.run);
+    let close = run.reform(|_: MouseEvent| Command::Comparison(ComparisonCommand::Choose(false)));
+    let cancel = run.reform(|_| Command::Comparison(ComparisonCommand::Choose(false)));
     html! {
         <dialog id={CHOOSER} class="chooser" aria-labelledby="beside-title" oncancel={cancel}>
-            if let Some(error) = shown.error {
+            if let Some(error) = page.model.comparison.chooser() {
                 <header>
                     <h2 id="beside-title">{ "Compare with what?" }</h2>
                     <button type="button" class="button plain" aria-label="Close" title="Close (Esc)" onclick={close}>
@@ -34,10 +27,10 @@ pub fn chooser(shown: &ChooserProps) -> Html {
                 </header>
                 <p class="help">{ "Two scenarios run side by side on one clock. Faults affect both, and the first difference is marked." }</p>
                 <p role="alert" class="refused">{ error.clone().unwrap_or_default() }</p>
-                { same(shown) }
-                { branch_ids(shown) }
-                { patterns(shown) }
-                { paste(shown) }
+                { same(session, run) }
+                { branch_ids(session, run) }
+                { patterns(run) }
+                { paste(run) }
             }
         </dialog>
     }
@@ -57,8 +50,8 @@ fn field(event: &SubmitEvent, selector: &str) -> String {
 }
 
 /// A copy with one change.
-fn same(shown: &ChooserProps) -> Html {
-    let table = shown.run.reform(|_| Command::WhatIf(WhatIfCommand::Show(true)));
+fn same(session: &Session, run: &Callback<Command>) -> Html {
+    let table = run.reform(|_| Command::WhatIf(WhatIfCommand::Show(true)));
     html! {
         <section aria-labelledby="beside-same">
             <h3 id="beside-same">{ "This scenario with one thing changed" }</h3>
@@ -69,28 +62,27 @@ fn same(shown: &ChooserProps) -> Html {
                 </li>
                 <li key="copy">
                     <button type="button" class="button" title="An unchanged copy, to try other faults"
-                        onclick={open(CompareWith::Copy, shown.run)}>{ "A copy" }</button>
+                        onclick={open(CompareWith::Copy, run)}>{ "A copy" }</button>
                 </li>
             </ul>
-            { params(shown) }
+            { params(session, run) }
         </section>
     }
 }
 
-fn params(shown: &ChooserProps) -> Html {
-    let params = (shown.session.scenario().pattern.params)();
+fn params(session: &Session, run: &Callback<Command>) -> Html {
+    let params = (session.scenario().pattern.params)();
     if params.is_empty() {
         return html! {};
     }
-    let set = &shown.session.scenario().setup.params;
+    let set = &session.scenario().setup.params;
     let options = params.iter().map(|param| {
         let known = set.iter().find(|(key, _)| *key == param.key);
         let value = known.map_or(param.default, |(_, value)| *value);
         html! { <option key={param.key} value={param.key}>{ format!("{} (now {value})", param.label) }</option> }
     });
-    let onsubmit = submit(shown.run, |event| {
-        CompareWith::Param(field(event, "select"), field(event, "input"))
-    });
+    let onsubmit =
+        submit(run, |event| CompareWith::Param(field(event, "select"), field(event, "input")));
     html! {
         <form class="stacked" {onsubmit}>
             <select class="field" aria-label="Parameter" title="Parameter">{ for options }</select>
@@ -101,14 +93,14 @@ fn params(shown: &ChooserProps) -> Html {
 }
 
 /// Other branches of the scenario.
-fn branch_ids(shown: &ChooserProps) -> Html {
-    let document = shown.session.document();
-    let others = document.branch_ids().filter(|it| *it != shown.session.branch());
+fn branch_ids(session: &Session, run: &Callback<Command>) -> Html {
+    let document = session.document();
+    let others = document.branch_ids().filter(|it| *it != session.branch());
     let buttons = others.map(|branch| {
         let name = document.branch_name(branch).to_string();
         html! {
             <li key={name.clone()}>
-                <button type="button" class="button" onclick={open(CompareWith::Branch(branch), shown.run)}>{ name }</button>
+                <button type="button" class="button" onclick={open(CompareWith::Branch(branch), run)}>{ name }</button>
             </li>
         }
     });
@@ -124,14 +116,14 @@ fn branch_ids(shown: &ChooserProps) -> Html {
 }
 
 /// Other patterns.
-fn patterns(shown: &ChooserProps) -> Html {
+fn patterns(run: &Callback<Command>) -> Html {
     if standalone::is_on() {
         return html! {};
     }
     let options = CARDS.iter().map(|card| {
         html! { <option key={card.id} value={card.id}>{ card.name }</option> }
     });
-    let onsubmit = submit(shown.run, |event| CompareWith::Pattern(field(event, "select")));
+    let onsubmit = submit(run, |event| CompareWith::Pattern(field(event, "select")));
     html! {
         <section aria-labelledby="beside-pattern">
             <h3 id="beside-pattern">{ "Another pattern under the same faults" }</h3>
@@ -147,8 +139,8 @@ fn patterns(shown: &ChooserProps) -> Html {
 }
 
 /// A pasted link or scenario.
-fn paste(shown: &ChooserProps) -> Html {
-    let onsubmit = submit(shown.run, |event| CompareWith::Text(field(event, "textarea")));
+fn paste(run: &Callback<Command>) -> Html {
+    let onsubmit = submit(run, |event| CompareWith::Text(field(event, "textarea")));
     html! {
         <section aria-labelledby="beside-text">
             <h3 id="beside-text">{ "A link or a scenario" }</h3>

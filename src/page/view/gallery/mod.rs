@@ -12,46 +12,34 @@ use crate::dom::{standalone, theme};
 use crate::view::controls::{icon, typed, value_of};
 use crate::view::gallery::card::PatternCard;
 use crate::view::memo::{keyed, memo_of};
+use crate::view::props::Page;
 use crate::view::tables;
 use catalogue::{CARDS, FAMILIES};
 use compare::measured::TABLES;
 use page_core::command::Command;
-use page_core::docs::Docs;
 use page_core::gallery::advice::{self, GUIDES};
 use page_core::gallery::find::{SearchHit, SearchResults, find};
-use page_core::gallery::thumbnails::Thumbnails;
-use page_core::gallery::{FIELD, GALLERY, LIST, OpenGallery};
+use page_core::gallery::{FIELD, GALLERY, LIST};
 use page_core::importing::command::ImportCommand;
-use page_core::tables::Tables;
 use view::icons;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
-pub struct GalleryProps<'a> {
-    /// The search text, while the gallery is open.
-    pub gallery: Option<&'a OpenGallery>,
-    /// The id of the running pattern.
-    pub current: &'static str,
-    pub thumbnails: &'a Thumbnails,
-    pub tables: &'a Tables,
-    pub docs: &'a Docs,
-    pub run: &'a Callback<Command>,
-}
-
 /// The dialog; empty while it is closed.
-pub fn gallery(shown: &GalleryProps) -> Html {
-    let run = shown.run;
-    let table = shown.gallery.and_then(|it| shown.tables.get(it.table?));
-    let guide = shown.gallery.and_then(|it| GUIDES.get(it.table?.checked_sub(TABLES.len())?));
-    let open = shown.gallery.map(|gallery| {
+pub fn gallery(page: &Page) -> Html {
+    let (model, run) = (page.model, &page.send.run);
+    let table = model.gallery.as_ref().and_then(|it| model.tables.get(it.table?));
+    let guide =
+        model.gallery.as_ref().and_then(|it| GUIDES.get(it.table?.checked_sub(TABLES.len())?));
+    let open = model.gallery.as_ref().map(|gallery| {
         if standalone::is_on() {
-            return of_file(shown);
+            return of_file(page);
         }
         if let Some(table) = table {
             return tables::page(table, run);
         }
         if let Some(guide) = guide {
-            return guides::guide(guide, shown.tables.needs(), run);
+            return guides::guide(guide, model.tables.needs(), run);
         }
         let query = gallery.query.trim();
         html! {
@@ -61,7 +49,7 @@ pub fn gallery(shown: &GalleryProps) -> Html {
                 <>
                     <div key={if query.is_empty() { "all" } else { "found" }} class="families" id={LIST}
                         onscroll={run.reform(|event: Event| Command::GalleryScrolled(event.target_dyn_into::<Element>().map_or(0, |list| list.scroll_top())))}>
-                        { if query.is_empty() { families(shown) } else { results(query, shown) } }
+                        { if query.is_empty() { families(page) } else { results(query, page) } }
                     </div>
                 </>
             </>
@@ -84,14 +72,14 @@ pub fn gallery(shown: &GalleryProps) -> Html {
 }
 
 /// The gallery of a standalone file.
-fn of_file(shown: &GalleryProps) -> Html {
+fn of_file(page: &Page) -> Html {
     let own = CARDS.iter().filter(|card| standalone::has_pattern(card.id));
     html! {
         <>
-            <header>{ heading(shown.run) }</header>
+            <header>{ heading(&page.send.run) }</header>
             <div class="families">
                 <p class="status">{ "This file has only the patterns of its scenario. The full Faultline page has all, and opens this file too." }</p>
-                <ul class="cards">{ for own.map(|pattern| card(SearchHit::of(pattern), shown)) }</ul>
+                <ul class="cards">{ for own.map(|pattern| card(SearchHit::of(pattern), page)) }</ul>
             </div>
         </>
     }
@@ -130,18 +118,19 @@ fn header(query: &str, run: &Callback<Command>) -> Html {
     }
 }
 
-fn families(shown: &GalleryProps) -> Html {
+fn families(page: &Page) -> Html {
     let family = |family: &'static str| {
         let cards = CARDS.iter().filter(|it| it.text().family == family);
         html! {
             <section class="family" aria-label={family}>
                 <h3 id={entrance::heading_id(family)} tabindex="-1">{ family }</h3>
                 <p>{ advice::family_summary(family) }</p>
-                <ul class="cards">{ for cards.map(|it| card(SearchHit::of(it), shown)) }</ul>
+                <ul class="cards">{ for cards.map(|it| card(SearchHit::of(it), page)) }</ul>
             </section>
         }
     };
-    let (run, opens, docs) = (shown.run.clone(), shown.run.clone(), shown.docs.clone());
+    let (run, opens, docs) =
+        (page.send.run.clone(), page.send.run.clone(), page.model.docs.clone());
     html! {
         <>
             { memo_of((), move || entrance::entrance(&run)) }
@@ -151,8 +140,8 @@ fn families(shown: &GalleryProps) -> Html {
     }
 }
 
-fn results(query: &str, shown: &GalleryProps) -> Html {
-    let SearchResults { hits, is_close } = find(query, shown.docs);
+fn results(query: &str, page: &Page) -> Html {
+    let SearchResults { hits, is_close } = find(query, &page.model.docs);
     let status = match hits.len() {
         0 if CARDS.iter().any(|it| it.entry().is_none()) => {
             format!("Nothing matches “{query}” in the patterns that have loaded so far.")
@@ -166,16 +155,16 @@ fn results(query: &str, shown: &GalleryProps) -> Html {
         <>
             <p class="status" role="status">{ status }</p>
             if hits.is_empty() {
-                { entrance::problems(shown.run) }
+                { entrance::problems(&page.send.run) }
             } else {
-                <ul class="cards" aria-label="Results">{ for hits.into_iter().map(|it| card(it, shown)) }</ul>
+                <ul class="cards" aria-label="Results">{ for hits.into_iter().map(|it| card(it, page)) }</ul>
             }
         </>
     }
 }
 
-fn card(hit: SearchHit, shown: &GalleryProps) -> Html {
-    let run = shown.run.clone();
+fn card(hit: SearchHit, page: &Page) -> Html {
+    let run = page.send.run.clone();
     match hit {
         SearchHit::Page(index) => card::page(index, &run),
         SearchHit::Pattern { card, stories, quotation } => keyed(
@@ -185,8 +174,8 @@ fn card(hit: SearchHit, shown: &GalleryProps) -> Html {
                 found: stories,
                 quotation,
                 is_loaded: card.entry().is_some(),
-                is_current: shown.current == card.id,
-                picture: shown.thumbnails.of(card.id).cloned(),
+                is_current: page.pane().session.info().id == card.id,
+                picture: page.model.thumbnails.of(card.id).cloned(),
                 run,
             },
         ),

@@ -7,7 +7,6 @@ use crate::view::memo::{closable, memo};
 use crate::view::panels::Side as SidePanel;
 use crate::view::props::{Page, View};
 use crate::view::stage::menu;
-use crate::view::stage::menu::Menu;
 use crate::view::stage::{StageSlots, architecture, arrows, machine, naming, note, surroundings};
 use crate::view::timeline::tools;
 use crate::view::timeline::transport::{self, Transport};
@@ -127,7 +126,7 @@ impl Page<'_> {
         };
         let here = side == self.model.panes.side();
         let form = || self.note_form().or_else(|| self.name_field());
-        let over = here.then(form).flatten().or_else(|| self.menu(side));
+        let over = here.then(form).flatten().or_else(|| menu::menu(self, side));
         let run = self.run_on(side);
         let verdicts = pane.session.verdicts();
         let strip = if is_drawing { self.canvas_strip() } else { self.strip(side, hint) };
@@ -181,43 +180,6 @@ impl Page<'_> {
                 <div class="traffic-bar">{ for self.chunks.tools.map(|tools| (tools.traffic)(self, side)) }</div>
             }
         }
-    }
-
-    /// The menu over the stage of a pane, if it is open there.
-    fn menu(&self, side: Side) -> Option<Html> {
-        let pane = self.model.panes.on(side).filter(|_| side == self.model.panes.side())?;
-        let (of, at) = self.model.menu.target()?;
-        let scenario = pane.session.scenario();
-        let frame = |faults| match (self.model.popover(), self.chunks.tools) {
-            (Some(part), Some(tools)) => (tools.popover)(self, part),
-            _ => faults,
-        };
-        Some(menu::menu(&Menu {
-            surround: &frame,
-            is_watched: self.model.present.is_some(),
-            purpose: of.node().and_then(|node| {
-                let role = pane.session.frame().nodes.get(node.index())?.role;
-                scenario::sandbox::purpose(
-                    scenario,
-                    scenario.info().roles[usize::from(role)].prefix,
-                )
-            }),
-            entry: scenario.pattern,
-            info: scenario.info(),
-            network: scenario.setup.network,
-            frame: &ByAddress(Rc::clone(pane.session.frame())),
-            now: pane.session.now(),
-            names: pane.names(),
-            message: self.model.snapshot.message.as_ref(),
-            adjacency: &pane.picture.shown().adjacency,
-            node_groups: &pane.picture.shown().node_groups,
-            diagram: pane.diagram.as_ref(),
-            query: self.model.menu.query(),
-            run: self.run_on(side),
-            of,
-            at,
-            beside: pane.gestures.zoom().onto(at),
-        }))
     }
 
     /// The timeline with its buttons. `until` is the button “Run until”.

@@ -18,7 +18,7 @@ const DELAYS: [(&str, Duration); 3] = [
 pub fn body(menu: &Menu, id: MessageId) -> Html {
     let ends = text::way(id.from, id.to, menu.names);
     let flight = menu.frame.flights.iter().find(|flight| flight.id == id);
-    let Some((flight, view)) = flight.zip(menu.message) else {
+    let Some((flight, view)) = flight.zip(menu.model.snapshot.message.as_ref()) else {
         return html! {
             <div><h2>{ ends }</h2><p>{ "This message is no longer in flight." }</p></div>
         };

@@ -9,62 +9,65 @@ pub mod message;
 pub mod node;
 pub mod node_group;
 use crate::view::controls::Floating;
+use crate::view::props::Page;
+use compare::Side;
 use kernel::action::{Action, LinkSettings};
 use kernel::ids::Names;
-use kernel::time::Time;
-use page_core::architecture::Diagram;
 use page_core::command::{Command, Edit, Selection};
-use pattern::adjacency::Adjacency;
+use page_core::model::Model;
+use page_core::pane::Pane;
 use pattern::declare::Info;
-use pattern::view::MessageView;
 use run::entry::Entry;
 use run::frame::Frame;
 use view::geometry::Point;
-use view::layout::node_group::NodeGroup;
 use yew::prelude::*;
 
 /// The data of a menu.
 pub struct Menu<'a> {
-    pub entry: &'static Entry,
+    model: &'a Model,
+    pane: &'a Pane,
+    entry: &'static Entry,
     /// Its declaration, with the nodes of this scenario.
-    pub info: &'static Info,
-    /// On the canvas, replaces the faults of a card or an edge by its settings.
-    pub surround: &'a dyn Fn(Html) -> Html,
+    info: &'static Info,
     /// Whether it is on a slide, where the design cannot be changed.
-    pub is_watched: bool,
+    is_watched: bool,
     /// The default settings of links.
-    pub network: LinkSettings,
-    pub frame: &'a Frame,
-    pub now: Time,
-    pub names: &'a Names,
-    /// What the pattern needs the node for, if it is one.
-    pub purpose: Option<String>,
+    network: LinkSettings,
+    frame: &'a Frame,
+    names: &'a Names,
     /// The element whose menu it is.
-    pub of: Selection,
-    /// The description of the message, if it is one.
-    pub message: Option<&'a MessageView>,
-    /// The nodes that exchange messages.
-    pub adjacency: &'a Adjacency,
-    pub node_groups: &'a [NodeGroup],
-    /// The diagram, if the stage shows one.
-    pub diagram: Option<&'a Diagram>,
-    /// The search text for members of a node group.
-    pub query: &'a str,
+    of: Selection,
     /// The position on the stage where it was opened.
-    pub at: Point,
-    /// The same position in the window.
-    pub beside: Point,
-    pub run: &'a Callback<Command>,
+    at: Point,
+    run: &'a Callback<Command>,
 }
 
-/// The menu of the selected element.
-pub fn menu(menu: &Menu) -> Html {
-    let on_diagram = menu.diagram.and_then(|it| architecture::menu(menu, it));
-    let Some((label, body)) = on_diagram.or_else(|| content(menu)) else {
-        return html! { <div /> };
+/// The menu over the stage of a pane, if it is open there.
+pub fn menu(page: &Page, side: Side) -> Option<Html> {
+    let model = page.model;
+    let pane = model.panes.on(side).filter(|_| side == model.panes.side())?;
+    let (of, at) = model.menu.target()?;
+    let scenario = pane.session.scenario();
+    let menu = &Menu {
+        model,
+        pane,
+        entry: scenario.pattern,
+        info: scenario.info(),
+        is_watched: model.present.is_some(),
+        network: scenario.setup.network,
+        frame: pane.session.frame(),
+        names: pane.names(),
+        of,
+        at,
+        run: page.run_on(side),
+    };
+
+    let on_diagram = pane.diagram.as_ref().and_then(|it| architecture::menu(menu, it));
+    let Some((label, faults)) = on_diagram.or_else(|| content(menu)) else {
+        return Some(html! { <div /> });
     };
     let onclose = menu.run.reform(|()| Command::CloseMenu);
-    let card_width = match (menu.of, menu.diagram) {
+    let card_width = match (of, pane.diagram.as_ref()) {
         (Selection::NodeGroup(index), Some(diagram)) => {
             diagram.plan.cards.get(index).map(|card| card.area.width() * diagram.scale())
         }
@@ -72,10 +75,15 @@ pub fn menu(menu: &Menu) -> Html {
     };
     let reach = card_width.unwrap_or_default() / 2.0;
     // A card keeps its popover when it is renamed there.
-    let key = if card_width.is_some() { menu.at.to_string() } else { label.clone() };
+    let key = if card_width.is_some() { at.to_string() } else { label.clone() };
 
-    let body = (menu.surround)(body);
-    html! { <Floating {key} at={menu.beside} {reach} {label} {onclose}>{ body }</Floating> }
+    // On the canvas, a card or an edge has its settings in place of its faults.
+    let body = match (model.popover(), page.chunks.tools) {
+        (Some(part), Some(tools)) => (tools.popover)(page, part),
+        _ => faults,
+    };
+    let at = pane.gestures.zoom().onto(at);
+    Some(html! { <Floating {key} {at} {reach} {label} {onclose}>{ body }</Floating> })
 }
 
 /// The name and the body of a menu, if what it belongs to is still there.
@@ -89,14 +97,12 @@ fn content(menu: &Menu) -> Option<(String, Html)> {
         }
         Selection::Message(id) => ("Message".into(), message::body(menu, id)),
         Selection::Link(a, b) => {
-            let ends = {
-                let labels = &menu.frame.labels;
-                format!("Link {}–{}", labels.of(a), labels.of(b))
-            };
-            (ends, link::body(menu, a, b))
+            let labels = &menu.frame.labels;
+            (format!("Link {}–{}", labels.of(a), labels.of(b)), link::body(menu, a, b))
         }
         Selection::NodeGroup(index) => {
-            ("Node group".into(), node_group::body(menu, menu.node_groups.get(index)?, index))
+            let group = menu.pane.picture.shown().node_groups.get(index)?;
+            ("Node group".into(), node_group::body(menu, group, index))
         }
         Selection::Nothing => return None,
     })

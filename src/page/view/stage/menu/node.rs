@@ -41,8 +41,8 @@ pub fn body(menu: &Menu, node: &NodeFrame) -> Html {
     html! {
         <div class="menu">
             <h2>{ menu.frame.labels.of(node.id) }<span class="sub">{ about }</span></h2>
-            if let Some(purpose) = &menu.purpose {
-                <p class="help">{ text::capital(purpose) }{ "." }</p>
+            if let Some(purpose) = scenario::sandbox::purpose(menu.pane.session.scenario(), role.prefix) {
+                <p class="help">{ text::capital(&purpose) }{ "." }</p>
             }
             { main_verbs(node, run) }
             <div class="row rare">
@@ -118,7 +118,7 @@ fn islands(menu: &Menu, node: &NodeFrame) -> Html {
 
 /// Its links, each with a button that opens the form.
 fn links(menu: &Menu, node: &NodeFrame) -> Html {
-    let peers = menu.adjacency.peers(node.id);
+    let peers = menu.pane.picture.shown().adjacency.peers(node.id);
     let Some(first) = peers.first() else { return html! { <div /> } };
     let cut = |peer: NodeId| {
         let (a, b) = (node.id, peer);
@@ -213,7 +213,8 @@ fn clock(node: &NodeFrame, run: &Callback<Command>) -> Html {
 fn timers(menu: &Menu, node: &NodeFrame) -> Html {
     let Some(first) = node.timers.first() else { return html! {} };
     let name = |timer: &TimerFrame| menu.info.timers[usize::from(timer.kind)].name;
-    let left = |timer: &TimerFrame| format!("in {}", text::span(timer.due.since(menu.now)));
+    let now = menu.pane.session.now();
+    let left = |timer: &TimerFrame| format!("in {}", text::span(timer.due.since(now)));
     let rows = node.timers.iter().map(|timer| {
         html! {
             <div class="setting timer" key={name(timer)}>

@@ -82,17 +82,17 @@ pub fn some(nodes: &[NodeId], names: &Labels) -> String {
 /// The members whose names begin with the search text. Without one, members in unusual states come
 /// first.
 fn found<'a>(menu: &'a Menu, node_group: &NodeGroup) -> Vec<&'a NodeFrame> {
-    let frame = menu.frame;
+    let (frame, query) = (menu.frame, menu.model.menu.query());
     let node = |id: &NodeId| frame.nodes.get(id.index());
-    if !menu.query.is_empty() {
+    if !query.is_empty() {
         let mut found: Vec<&NodeFrame> = node_group
             .members
             .iter()
             .filter_map(node)
-            .filter(|it| it.name.starts_with(menu.query))
+            .filter(|it| it.name.starts_with(query))
             .collect();
         // An exact match comes first.
-        if let Some(exact) = found.iter().position(|it| *it.name == *menu.query) {
+        if let Some(exact) = found.iter().position(|it| *it.name == *query) {
             found[..=exact].rotate_right(1);
         }
         return found;

@@ -209,6 +209,12 @@ pub fn element<T: JsCast>(id: &str) -> Option<T> {
     document()?.get_element_by_id(id)?.dyn_into().ok()
 }
 
+/// The elements within another one that match a selector, in the order of the document.
+pub fn all_within(element: &Element, selector: &str) -> Vec<Element> {
+    let Ok(all) = element.query_selector_all(selector) else { return Vec::new() };
+    (0..all.length()).filter_map(|index| all.item(index)?.dyn_into().ok()).collect()
+}
+
 /// Whether the user has asked the browser to save data. Not all browsers say so.
 pub fn saves_data() -> bool {
     let property = |of: &JsValue, name: &str| Reflect::get(of, &name.into()).ok();

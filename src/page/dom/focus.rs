@@ -142,10 +142,7 @@ fn first_within(element: &Element) -> Option<Element> {
 
 /// All visible elements within another one that can have the focus.
 fn all_within(element: &Element) -> impl Iterator<Item = Element> {
-    let all = element.query_selector_all(TAKES).ok();
-    let count = all.as_ref().map_or(0, web_sys::NodeList::length);
-    let nodes = (0..count).filter_map(move |index| all.as_ref()?.item(index));
-    nodes.filter_map(|it| it.dyn_into::<Element>().ok()).filter(is_shown)
+    browser::all_within(element, TAKES).into_iter().filter(is_shown)
 }
 
 fn is_shown(element: &Element) -> bool {
@@ -169,13 +166,12 @@ pub fn node(id: NodeId) {
 /// Focuses the button that moves a panel down or up.
 pub fn panel_button(panel: Panel, down: bool) {
     let buttons = format!("[data-panel='{}'] .panel-tools button", panel.id());
-    let all = browser::element::<Element>(SIDE).map(|it| it.query_selector_all(&buttons));
-    let all = all.and_then(Result::ok);
-    let button = |at: u32| all.as_ref()?.get(at)?.dyn_into::<HtmlElement>().ok();
+    let Some(side) = browser::element(SIDE) else { return };
+    let all = browser::all_within(&side, &buttons);
     // At the end of the list, only the other button is enabled.
     let (own, other) = if down { (1, 0) } else { (0, 1) };
-    let free = |it: &HtmlElement| !it.has_attribute("disabled");
-    if let Some(button) = button(own).filter(free).or_else(|| button(other)) {
-        let _ = button.focus();
+    let free = |it: &&Element| !it.has_attribute("disabled");
+    if let Some(button) = all.get(own).filter(free).or(all.get(other)) {
+        give_focus(button);
     }
 }

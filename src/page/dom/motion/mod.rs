@@ -105,18 +105,15 @@ impl Motion {
             flights.set_text_content(None);
             crosses.set_text_content(None);
         }
-        if let Ok(nodes) = svg.query_selector_all("[data-node]") {
-            for index in 0..nodes.length() {
-                let node = nodes.item(index).and_then(|it| it.dyn_into::<Element>().ok());
-                let ring = node.as_ref().and_then(|it| it.query_selector(".ring").ok().flatten());
-                let id = node.as_ref().and_then(|it| it.get_attribute("data-id"));
-                let Some(node) = id.and_then(|id| id.parse().ok()).map(NodeId) else { continue };
-                let ring = ring.and_then(|it| it.dyn_into::<SvgGeometryElement>().ok());
-                self.rings.extend(ring.map(|element| {
-                    let length = element.path_length();
-                    Ring { node, element, length, written: None }
-                }));
-            }
+        for node in crate::dom::browser::all_within(&svg, "[data-node]") {
+            let ring = node.query_selector(".ring").ok().flatten();
+            let id = node.get_attribute("data-id");
+            let Some(node) = id.and_then(|id| id.parse().ok()).map(NodeId) else { continue };
+            let ring = ring.and_then(|it| it.dyn_into::<SvgGeometryElement>().ok());
+            self.rings.extend(ring.map(|element| {
+                let length = element.path_length();
+                Ring { node, element, length, written: None }
+            }));
         }
         self.elements = Some(Elements {
             readout: find("readout").and_then(|it| text_of(&it)),

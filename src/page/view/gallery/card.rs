@@ -16,7 +16,6 @@ use page_core::gallery::listing::{main_stories, stories_of};
 use scenario::stories::StoryRole;
 use view::geometry::Rect;
 use view::icons;
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -106,10 +105,7 @@ pub fn page(index: usize, run: &Callback<Command>) -> Html {
 
 /// The main buttons of the cards, in their order, with their areas.
 pub fn buttons() -> Vec<(Element, Rect)> {
-    let all = browser::element::<Element>(GALLERY)
-        .and_then(|it| it.query_selector_all(".card > button").ok());
-    let elements =
-        all.iter().flat_map(|all| (0..all.length()).filter_map(|it| all.item(it)?.dyn_into().ok()));
+    let Some(gallery) = browser::element(GALLERY) else { return Vec::new() };
     let placed = |button: Element| {
         let area = button.get_bounding_client_rect();
         (
@@ -117,7 +113,7 @@ pub fn buttons() -> Vec<(Element, Rect)> {
             Rect { left: area.left(), top: area.top(), right: area.right(), bottom: area.bottom() },
         )
     };
-    elements.map(placed).collect()
+    browser::all_within(&gallery, ".card > button").into_iter().map(placed).collect()
 }
 
 /// The patterns whose cards are visible, and then those up to a screen further down. `None` if there are no cards.

@@ -49,7 +49,6 @@ use page_core::snapshot::Snapshot;
 use pattern::declare::Info;
 use pattern::language::Language;
 use view::text;
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 use web_sys::PointerEvent;
 use yew::prelude::*;
@@ -337,12 +336,10 @@ fn dragging(run: &Callback<Command>) -> Callback<PointerEvent> {
 /// The visible panels from the top, with the y coordinates of their centres.
 fn drawn() -> Vec<(Panel, f64)> {
     let Some(side) = browser::element::<Element>(SIDE) else { return Vec::new() };
-    let Ok(list) = side.query_selector_all("#tab-body > [data-panel]") else { return Vec::new() };
-    let elements = (0..list.length()).filter_map(|at| list.get(at)?.dyn_into::<Element>().ok());
     let known = |element: Element| {
         let panel = Panel::of(&element.get_attribute("data-panel")?)?;
         let bounds = element.get_bounding_client_rect();
         Some((panel, bounds.top() + bounds.height() / 2.0))
     };
-    elements.filter_map(known).collect()
+    browser::all_within(&side, "#tab-body > [data-panel]").into_iter().filter_map(known).collect()
 }

@@ -3,6 +3,8 @@
 //! Elsewhere, arrow keys step through the run. They move the focus only if the focus came to the
 //! stage by keyboard.
 
+use crate::dom::browser;
+use crate::dom::focus::give_focus;
 use crate::dom::pointer::under;
 use crate::view::controls::on_key;
 use page_core::command::Command;
@@ -12,8 +14,7 @@ use page_core::stage::pointer::Target;
 use page_core::stage::target::selection;
 use view::geometry::{Point, Rect, point};
 use view::layout::DragTarget;
-use wasm_bindgen::JsCast;
-use web_sys::{DomRect, Element, SvgElement};
+use web_sys::{DomRect, Element};
 use yew::prelude::*;
 
 /// Arrow keys move among the messages, or among all other elements that can have the focus. Numbered arrows are
@@ -148,12 +149,8 @@ fn walk(from: &Element, way: Point) {
     let at = rect(&from.get_bounding_client_rect()).centre();
     let Some(stage) = from.closest(STAGE).ok().flatten() else { return };
     let kind = STOPS[usize::from(matches!(under(from), Target::Message(_)))];
-    let Ok(stops) = stage.query_selector_all(kind) else { return };
-    let mut best: Option<(f64, SvgElement)> = None;
-    for index in 0..stops.length() {
-        let Some(stop) = stops.item(index).and_then(|it| it.dyn_into::<SvgElement>().ok()) else {
-            continue;
-        };
+    let mut best: Option<(f64, Element)> = None;
+    for stop in browser::all_within(&stage, kind) {
         let off = rect(&stop.get_bounding_client_rect()).centre() - at;
         let (ahead, aside) = (off.dot(way), off.cross(way).abs());
         // Distance to the side counts double, and elements behind are ignored.
@@ -163,6 +160,6 @@ fn walk(from: &Element, way: Point) {
         }
     }
     if let Some((_, stop)) = best {
-        let _ = stop.focus();
+        give_focus(&stop);
     }
 }

@@ -7,12 +7,13 @@ use js_sys::{Date, Reflect};
 use page_core::keys::press::KeyPress;
 use std::cell::Cell;
 use std::rc::Rc;
+use view::geometry::{Point, Rect, point};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{
     Document, Element, Event, EventTarget, HtmlDialogElement, HtmlElement, HtmlInputElement,
-    KeyboardEvent, ResizeObserver, Response, Window,
+    KeyboardEvent, MouseEvent, ResizeObserver, Response, Window,
 };
 use yew::Callback;
 
@@ -213,6 +214,20 @@ pub fn element<T: JsCast>(id: &str) -> Option<T> {
 pub fn all_within(element: &Element, selector: &str) -> Vec<Element> {
     let Ok(all) = element.query_selector_all(selector) else { return Vec::new() };
     (0..all.length()).filter_map(|index| all.item(index)?.dyn_into().ok()).collect()
+}
+
+/// The rectangle of an element in the window.
+pub fn area_of(element: &Element) -> Rect {
+    let area = element.get_bounding_client_rect();
+    Rect { left: area.left(), top: area.top(), right: area.right(), bottom: area.bottom() }
+}
+
+/// The nearest element around the target of an event that matches a selector, and the pointer's position in it.
+pub fn pointer_in(event: &MouseEvent, selector: &str) -> Option<(Element, Point)> {
+    let element = event.target()?.dyn_into::<Element>().ok()?.closest(selector).ok()??;
+    let area = area_of(&element);
+    let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
+    Some((element, point(x - area.left, y - area.top)))
 }
 
 /// Whether the user has asked the browser to save data. Not all browsers say so.

@@ -106,14 +106,8 @@ pub fn page(index: usize, run: &Callback<Command>) -> Html {
 /// The main buttons of the cards, in their order, with their areas.
 pub fn buttons() -> Vec<(Element, Rect)> {
     let Some(gallery) = browser::element(GALLERY) else { return Vec::new() };
-    let placed = |button: Element| {
-        let area = button.get_bounding_client_rect();
-        (
-            button,
-            Rect { left: area.left(), top: area.top(), right: area.right(), bottom: area.bottom() },
-        )
-    };
-    browser::all_within(&gallery, ".card > button").into_iter().map(placed).collect()
+    let buttons = browser::all_within(&gallery, ".card > button");
+    buttons.iter().map(|button| (button.clone(), browser::area_of(button))).collect()
 }
 
 /// The patterns whose cards are visible, and then those up to a screen further down. `None` if there are no cards.

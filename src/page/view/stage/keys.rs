@@ -14,7 +14,7 @@ use page_core::stage::pointer::Target;
 use page_core::stage::target::selection;
 use view::geometry::{Point, Rect, point};
 use view::layout::DragTarget;
-use web_sys::{DomRect, Element};
+use web_sys::Element;
 use yew::prelude::*;
 
 /// Arrow keys move among the messages, or among all other elements that can have the focus. Numbered arrows are
@@ -125,12 +125,7 @@ fn is_stage(element: &Element) -> bool {
 /// The rectangle of an element in the window.
 fn place_of(canvas: &NodeRef, element: &Element) -> Option<Rect> {
     let corner = canvas.cast::<Element>()?.get_bounding_client_rect();
-    let rect = rect(&element.get_bounding_client_rect());
-    Some(rect.moved(point(-corner.left(), -corner.top())))
-}
-
-fn rect(of: &DomRect) -> Rect {
-    Rect { left: of.left(), top: of.top(), right: of.right(), bottom: of.bottom() }
+    Some(browser::area_of(element).moved(point(-corner.left(), -corner.top())))
 }
 
 /// The direction of an arrow.
@@ -146,12 +141,12 @@ fn arrow(key: &str) -> Option<Point> {
 
 /// Focuses the nearest element in a direction.
 fn walk(from: &Element, way: Point) {
-    let at = rect(&from.get_bounding_client_rect()).centre();
+    let at = browser::area_of(from).centre();
     let Some(stage) = from.closest(STAGE).ok().flatten() else { return };
     let kind = STOPS[usize::from(matches!(under(from), Target::Message(_)))];
     let mut best: Option<(f64, Element)> = None;
     for stop in browser::all_within(&stage, kind) {
-        let off = rect(&stop.get_bounding_client_rect()).centre() - at;
+        let off = browser::area_of(&stop).centre() - at;
         let (ahead, aside) = (off.dot(way), off.cross(way).abs());
         // Distance to the side counts double, and elements behind are ignored.
         let far = ahead + 2.0 * aside;

@@ -2,6 +2,7 @@
 //! cursor. It is rendered twice: faintly as a whole, and in full colour up to the cursor, where
 //! [`crate::dom::motion`] moves the edge.
 
+use crate::dom::browser;
 use crate::view::controls::{on_key, side_id};
 use crate::view::memo::MemoView;
 use crate::view::picture::group;
@@ -25,6 +26,8 @@ use yew::prelude::*;
 
 /// The width of the word that names a network fault.
 const WORD: f64 = 52.0;
+
+const TIMELINE: &str = "svg.timeline";
 
 #[derive(PartialEq)]
 pub struct Lanes {
@@ -183,18 +186,14 @@ fn scrubbing(props: &Lanes) -> (Callback<PointerEvent>, Callback<PointerEvent>) 
             .map(|whole| (whole, (props.chart.top - OVERVIEW, props.chart.top - 2.0)));
         let on_rail = Rc::clone(&on_rail);
         move |event: &PointerEvent| {
-            let target = event.target_dyn_into::<Element>();
-            let svg = target.and_then(|it| it.closest("svg.timeline").ok().flatten());
-            if let Some(svg) = svg {
-                let _ = svg.set_pointer_capture(event.pointer_id());
-                let Some(Point { x, y }) = pointer_position(event) else { return };
-                match overview {
-                    Some((whole, (from, to))) if (from <= y && y < to) || on_rail.get() => {
-                        on_rail.set(true);
-                        run.emit(Command::Timeline(TimelineCommand::Centre(whole.at(x))));
-                    }
-                    Some(_) | None => run.emit(Command::Seek(scale.at(x))),
+            let Some((svg, Point { x, y })) = browser::pointer_in(event, TIMELINE) else { return };
+            let _ = svg.set_pointer_capture(event.pointer_id());
+            match overview {
+                Some((whole, (from, to))) if (from <= y && y < to) || on_rail.get() => {
+                    on_rail.set(true);
+                    run.emit(Command::Timeline(TimelineCommand::Centre(whole.at(x))));
                 }
+                Some(_) | None => run.emit(Command::Seek(scale.at(x))),
             }
         }
     };
@@ -224,10 +223,7 @@ fn scrubbing(props: &Lanes) -> (Callback<PointerEvent>, Callback<PointerEvent>) 
 
 /// The position of an event in the timeline.
 pub fn pointer_position(event: &PointerEvent) -> Option<Point> {
-    let target = event.target_dyn_into::<Element>()?;
-    let bounds = target.closest("svg.timeline").ok()??.get_bounding_client_rect();
-    let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
-    Some(point(x - bounds.left(), y - bounds.top()))
+    browser::pointer_in(event, TIMELINE).map(|(_, at)| at)
 }
 
 /// Whether the press began on the timeline itself, not on a branch.

@@ -1,12 +1,13 @@
 //! Converts browser events on the space-time diagram to commands.
 
+use crate::dom::browser;
 use crate::view::controls::on_key;
 use crate::view::timeline::tools::STEP;
 use kernel::time::Time;
 use page_core::command::Command;
 use page_core::timeline::SPACETIME;
 use page_core::timeline::command::TimelineCommand;
-use view::geometry::{Point, clamp, point};
+use view::geometry::{Point, clamp};
 use view::spacetime::Direction;
 use web_sys::{Element, PointerEvent, WheelEvent};
 use yew::prelude::*;
@@ -74,11 +75,7 @@ fn wheel(run: &Callback<Command>) -> Callback<WheelEvent> {
 
 /// The diagram of an event, and the position in it.
 fn pointer_position(event: &web_sys::MouseEvent) -> Option<(Element, Point)> {
-    let target = event.target_dyn_into::<Element>()?;
-    let svg = target.closest(&format!("#{SPACETIME}")).ok()??;
-    let bounds = svg.get_bounding_client_rect();
-    let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
-    Some((svg, point(x - bounds.left(), y - bounds.top())))
+    browser::pointer_in(event, &format!("#{SPACETIME}"))
 }
 
 /// Keyboard navigation in the diagram.

@@ -8,6 +8,7 @@ use page_core::keys::press::KeyPress;
 use std::cell::Cell;
 use std::rc::Rc;
 use view::geometry::{Point, Rect, point};
+use view::text::decimal::decimal;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -228,6 +229,11 @@ pub fn pointer_in(event: &MouseEvent, selector: &str) -> Option<(Element, Point)
     let area = area_of(&element);
     let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
     Some((element, point(x - area.left, y - area.top)))
+}
+
+/// Sets a length in whole pixels. The content security policy forbids style attributes, but properties can be set by scripts.
+pub fn set_pixels(element: &HtmlElement, property: &str, length: f64) {
+    let _ = element.style().set_property(property, &format!("{}px", decimal(length, 0)));
 }
 
 /// Whether the user has asked the browser to save data. Not all browsers say so.

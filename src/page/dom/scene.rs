@@ -1,8 +1,8 @@
 //! Tells the style sheet where the parts of a scene are. The content security policy forbids style attributes, but
 //! properties can be set by scripts.
 
+use crate::dom::browser;
 use view::stage::split::Split;
-use view::text::decimal::decimal;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::NodeRef;
@@ -19,10 +19,8 @@ pub fn arrange(canvas: &NodeRef, split: &Split) {
     let Some(lasting) = lasting.and_then(|element| element.dyn_into::<HtmlElement>().ok()) else {
         return;
     };
-    let style = lasting.style();
     let set = |part: &str, name: &str, length: f64| {
-        let _ =
-            style.set_property(&format!("--{part}-{name}"), &format!("{}px", decimal(length, 0)));
+        browser::set_pixels(&lasting, &format!("--{part}-{name}"), length);
     };
 
     set("cluster", "width", split.cluster.0);

@@ -1,11 +1,11 @@
 //! Small elements that several views use.
 
+use crate::dom::browser;
 use crate::dom::focus::{focused, give_focus};
 use js_sys::{Function, Reflect};
 use kernel::action::Order;
 use page_core::command::Command;
 use view::geometry::{Point, clamp};
-use view::text::decimal::decimal;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, Event, HtmlElement, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
@@ -232,8 +232,7 @@ fn keep_inside(element: &HtmlElement) {
     }
 }
 
-/// Positions a box so that it is fully visible and does not cover its point. The content security
-/// policy forbids style attributes, but properties can be set by scripts.
+/// Positions a box so that it is fully visible and does not cover its point.
 fn place_beside(element: &HtmlElement, at: Point, reach: f64) {
     const BESIDE: f64 = 46.0;
     let Some(parent) = element.offset_parent() else { return };
@@ -251,7 +250,6 @@ fn place_beside(element: &HtmlElement, at: Point, reach: f64) {
         false => at.y - BESIDE - size.1,
     };
     let y = clamp(y, MARGIN, room.1 - size.1 - MARGIN);
-    let style = element.style();
-    let _ = style.set_property("left", &format!("{}px", decimal(x, 0)));
-    let _ = style.set_property("top", &format!("{}px", decimal(y, 0)));
+    browser::set_pixels(element, "left", x);
+    browser::set_pixels(element, "top", y);
 }

@@ -3,7 +3,6 @@
 use crate::dom::browser;
 use crate::view::editor::layer::ANCHOR;
 use view::geometry::clamp;
-use view::text::decimal::decimal;
 use wasm_bindgen::JsCast;
 use web_sys::{DomRect, Element, HtmlElement};
 
@@ -25,9 +24,8 @@ pub fn place(root: &Element, reveals: bool) -> Option<()> {
     let is_above = below < size.height() && word.top() - panel.top().max(0.0) > below;
     let top = if is_above { word.top() - size.height() - 3.0 } else { word.bottom() + 3.0 };
     let left = clamp(word.left() - frame.left() - 9.0, 0.0, frame.width() - size.width());
-    for (name, pixels) in [("left", left), ("top", top - frame.top())] {
-        popup.style().set_property(name, &format!("{}px", decimal(pixels, 0))).ok()?;
-    }
+    browser::set_pixels(&popup, "left", left);
+    browser::set_pixels(&popup, "top", top - frame.top());
     Some(())
 }
 

@@ -12,7 +12,6 @@ use page_core::onboarding::command::TourCommand;
 use page_core::onboarding::{STEPS, TOUR};
 use view::geometry::clamp;
 use view::icons;
-use view::text::decimal::decimal;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
@@ -131,8 +130,6 @@ fn position_callout(ring: &NodeRef, card: &NodeRef, at: usize) {
     put(&card, "top", clamp(y, 8.0, (view.1 - size.1 - 8.0).max(8.0)));
 }
 
-/// The content security policy forbids style attributes, but properties can be set by scripts.
 fn put(element: &HtmlElement, property: &str, length: f64) {
-    let style = element.style();
-    let _ = style.set_property(property, &format!("{}px", decimal(length.max(0.0), 0)));
+    browser::set_pixels(element, property, length.max(0.0));
 }

@@ -7,7 +7,7 @@ use kernel::action::Order;
 use page_core::command::Command;
 use view::geometry::{Point, clamp};
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{Element, Event, HtmlElement, HtmlInputElement, HtmlSelectElement};
+use web_sys::{Element, Event, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 /// An icon, from path data on a grid of 16 by 16.
@@ -101,12 +101,8 @@ fn find(event: &SubmitEvent, selector: &str) -> Option<Element> {
 }
 
 /// The value of a field or a list.
-fn value(field: &JsValue) -> Option<String> {
-    let input = field.dyn_ref::<HtmlInputElement>().map(HtmlInputElement::value);
-    let select = || field.dyn_ref::<HtmlSelectElement>().map(HtmlSelectElement::value);
-    // A field with several lines.
-    let other = || Reflect::get(field, &"value".into()).ok()?.as_string();
-    input.or_else(select).or_else(other)
+pub fn value(field: &JsValue) -> Option<String> {
+    Reflect::get(field, &"value".into()).ok()?.as_string()
 }
 
 /// The value to render into a field: the text that the user is typing, or else `value`. The page is

@@ -1,8 +1,7 @@
 //! The form for notes.
 
-use crate::view::controls::{Floating, maybe, on_key, on_submit};
+use crate::view::controls::{Floating, maybe, on_key, on_submit, value};
 use crate::view::panels::inspector::LISTED;
-use js_sys::Reflect;
 use kernel::ids::Names;
 use page_core::command::Command;
 use page_core::notes::command::{Fields, NoteCommand};
@@ -88,8 +87,7 @@ fn about_field(about: &str, names: &Names) -> Html {
 fn fields(form: &Element) -> Fields {
     let content = |selector| {
         let field = form.query_selector(selector).ok().flatten();
-        let value = field.and_then(|it| Reflect::get(&it, &"value".into()).ok());
-        value.and_then(|it| it.as_string()).unwrap_or_default()
+        field.and_then(|it| value(&it)).unwrap_or_default()
     };
     Fields {
         at: content("#note-at"),

@@ -4,6 +4,7 @@
 use compare::{Cause, Comparison, Divergence, Side};
 use kernel::narrate::Line;
 use page_core::command::Command;
+use page_core::comparison::divergence::describe;
 use page_core::panels::COMPARED;
 use page_core::session::compared::Compared;
 use view::text;
@@ -45,16 +46,7 @@ fn moment(divergence: &Divergence, run: &Callback<Command>) -> Html {
 }
 
 fn side(name: &'static str, line: &Option<Line>) -> Html {
-    let words = line.as_ref().map_or("nothing".into(), line_text);
-    html! { <><dt>{ name }</dt><dd>{ words }</dd></> }
-}
-
-/// A record as text, with its node. Actions of the scenario have no node.
-fn line_text(line: &Line) -> String {
-    match line.place.as_str() {
-        "action" => line.text.clone(),
-        place => format!("{place} {}", line.text),
-    }
+    html! { <><dt>{ name }</dt><dd>{ describe(line.as_ref()) }</dd></> }
 }
 
 /// The causes: an action that only one branch has, and its consequences.
@@ -62,7 +54,7 @@ fn causes(found: &Comparison) -> Html {
     let steps = found.nodes.first().map_or(&[][..], |diverged| &diverged.chain);
     let alone =
         found.actions.iter().map(|(side, at, words)| (*side, text::clock(*at), words.clone()));
-    let step = |it: &Cause| (it.side, text::clock(it.line.at), line_text(&it.line));
+    let step = |it: &Cause| (it.side, text::clock(it.line.at), describe(Some(&it.line)));
     let mut causes: Vec<_> = steps.iter().rev().map(step).collect();
     if causes.is_empty() {
         causes = alone.take(1).collect();

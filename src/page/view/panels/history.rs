@@ -1,8 +1,9 @@
 //! The operations of clients: bars over time, and the same as a table for keyboards and screen
 //! readers.
 
+use crate::view::panels::properties::show;
 use crate::view::picture::{fitted, group, picture};
-use kernel::ids::{Names, RecordId};
+use kernel::ids::Names;
 use page_core::command::{Command, Selection};
 use page_core::shared::px;
 use page_core::snapshot::Snapshot;
@@ -110,8 +111,4 @@ fn row(row: &OperationBar, snapshot: &Snapshot, run: &Callback<Command>) -> Html
             </td>
         </tr>
     }
-}
-
-fn show(record: RecordId, run: &Callback<Command>) -> Callback<MouseEvent> {
-    run.reform(move |_| Command::Show(record))
 }

@@ -1,6 +1,8 @@
 //! The inspector: all variables and timers of the selected node, and the selected message.
 
 use crate::view::controls::option;
+use crate::view::panels::properties::cause;
+use crate::view::stage::menu::message::fields_of;
 use kernel::host::Status;
 use kernel::narrate::Line;
 use page_core::command::{Command, Selection};
@@ -69,11 +71,7 @@ pub fn message(info: &Info, snapshot: &Snapshot, run: &Callback<Command>) -> Htm
     let Some((flight, view)) = snapshot.selected_flight() else { return html! {} };
     html! {
         <>
-            <dl class="fields">
-                { term("sent", text::clock(flight.sent)) }
-                { term("due", text::clock(flight.due)) }
-                { for view.fields.iter().map(field) }
-            </dl>
+            { fields_of(flight, view) }
             <p class="help">{ info.messages[usize::from(flight.kind)].help }</p>
             { chain("Sent because", &snapshot.because, run) }
         </>
@@ -190,21 +188,10 @@ fn chain(heading: &'static str, lines: &[Line], run: &Callback<Command>) -> Html
     if lines.is_empty() {
         return html! {};
     }
-    let link = |line: &Line| {
-        let record = line.record;
-        let onclick = run.reform(move |_: MouseEvent| Command::Show(record));
-        html! {
-            <li key={record.0}>
-                <button type="button" class="go" {onclick}>
-                    { format!("{} {} {}", text::clock(line.at), line.place, line.text) }
-                </button>
-            </li>
-        }
-    };
     html! {
         <div class="chain">
             <h3>{ heading }</h3>
-            <ol aria-label={heading}>{ for lines.iter().map(link) }</ol>
+            <ol aria-label={heading}>{ for lines.iter().map(|line| cause(line, run)) }</ol>
         </div>
     }
 }
@@ -230,12 +217,4 @@ pub fn timers(info: &Info, snapshot: &Snapshot) -> Html {
         changed(name, format!("in {left}, at {}", text::clock(timer.due)), was)
     });
     html! { <dl class="fields">{ for timers }</dl> }
-}
-
-fn field(field: &Field) -> Html {
-    term(field.name, field.value.clone())
-}
-
-fn term(name: &'static str, value: String) -> Html {
-    html! { <><dt>{ name }</dt><dd>{ value }</dd></> }
 }

@@ -164,13 +164,8 @@ impl Side {
         own.map(|panel| self.panel(context, panel)).collect()
     }
 
-    /// Whether a panel has any content.
-    fn has_content(&self, panel: Panel) -> bool {
-        self.snapshot.has_content(self.info.0, panel)
-    }
-
     fn panel(&self, context: SectionContext<'_>, panel: Panel) -> Html {
-        if !self.has_content(panel) {
+        if !self.snapshot.has_content(self.info.0, panel) {
             return html! {};
         }
         let Side { info, snapshot, run, .. } = self;
@@ -261,7 +256,8 @@ impl Side {
     /// The end of Watch.
     fn foot(&self) -> Html {
         let shown = self.layout.watched(self.info.0);
-        let others = Panel::all().filter(|it| !shown.contains(it) && self.has_content(*it));
+        let others = Panel::all()
+            .filter(|it| !shown.contains(it) && self.snapshot.has_content(self.info.0, *it));
         let named = |panel: Panel| match panel {
             Panel::Chart(_) => (panel, self.title(panel)),
             // Titles change with the run.

@@ -4,6 +4,7 @@ use crate::view::controls::icon;
 use crate::view::memo::memo_of;
 use crate::view::stage::verdict::sign;
 use kernel::ids::RecordId;
+use kernel::narrate::Line;
 use kernel::order::by_key;
 use kernel::prose;
 use kernel::verdicts::ViolationEvent;
@@ -156,24 +157,26 @@ fn standing(it: &Assessment) -> String {
     }
 }
 
-fn show(record: RecordId, run: &Callback<Command>) -> Callback<MouseEvent> {
+pub(super) fn show(record: RecordId, run: &Callback<Command>) -> Callback<MouseEvent> {
     run.reform(move |_| Command::Show(record))
 }
 
 /// The records that caused a violation.
 fn causes(breach: &ViolationEvent, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let lines = snapshot.blamed.iter().filter(|line| breach.blame.contains(&line.record));
-    let lines = lines.map(|line| labelled(line, &snapshot.frame.labels));
-    let causes = lines.map(|line| {
-        html! {
-            <li key={line.record.0}>
-                <button type="button" class="go" onclick={show(line.record, run)}>
-                    { format!("{} {} {}", text::clock(line.at), line.place, line.text) }
-                </button>
-            </li>
-        }
-    });
+    let causes = lines.map(|line| cause(&labelled(line, &snapshot.frame.labels), run));
     html! { <ul class="blames" aria-label="Causes">{ for causes }</ul> }
+}
+
+/// An entry of a list of causes, which goes to its record.
+pub(super) fn cause(line: &Line, run: &Callback<Command>) -> Html {
+    html! {
+        <li key={line.record.0}>
+            <button type="button" class="go" onclick={show(line.record, run)}>
+                { format!("{} {} {}", text::clock(line.at), line.place, line.text) }
+            </button>
+        </li>
+    }
 }
 
 /// The heading of the list: the number of broken properties, which is visible even if the panel

@@ -2,8 +2,10 @@
 
 use crate::view::stage::menu::{Menu, act, row};
 use kernel::action::Action;
+use kernel::flights::Flight;
 use kernel::ids::MessageId;
 use kernel::time::Duration;
+use pattern::view::MessageView;
 use view::text;
 use yew::prelude::*;
 
@@ -28,13 +30,7 @@ pub fn body(menu: &Menu, id: MessageId) -> Html {
     html! {
         <div>
             <h2>{ kind.name }<span class="sub">{ ends }</span></h2>
-            <dl class="fields">
-                <dt>{ "sent" }</dt><dd>{ text::clock(flight.sent) }</dd>
-                <dt>{ "due" }</dt><dd>{ text::clock(flight.due) }</dd>
-                { for view.fields.iter().map(|field| html! {
-                    <><dt>{ field.name }</dt><dd>{ &field.value }</dd></>
-                }) }
-            </dl>
+            { fields_of(flight, view) }
             <p>{ kind.help }</p>
             if flight.held {
                 <p>{ held(menu, id) }</p>
@@ -48,6 +44,19 @@ pub fn body(menu: &Menu, id: MessageId) -> Html {
             }) }
             { row("Delay", delays.into_iter().collect()) }
         </div>
+    }
+}
+
+/// The times and the content of a message.
+pub fn fields_of(flight: &Flight, view: &MessageView) -> Html {
+    html! {
+        <dl class="fields">
+            <dt>{ "sent" }</dt><dd>{ text::clock(flight.sent) }</dd>
+            <dt>{ "due" }</dt><dd>{ text::clock(flight.due) }</dd>
+            { for view.fields.iter().map(|field| html! {
+                <><dt>{ field.name }</dt><dd>{ &field.value }</dd></>
+            }) }
+        </dl>
     }
 }
 

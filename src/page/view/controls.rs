@@ -17,8 +17,18 @@ pub fn icon(path: &'static str) -> Html {
 
 /// A button with an icon only; the name is its tooltip and label.
 pub fn icon_button(path: &'static str, name: &'static str, onclick: Callback<MouseEvent>) -> Html {
+    icon_tool(path, name.into(), false, onclick)
+}
+
+/// An icon button that can be disabled.
+pub fn icon_tool(
+    path: &'static str,
+    name: AttrValue,
+    disabled: bool,
+    onclick: Callback<MouseEvent>,
+) -> Html {
     html! {
-        <button type="button" class="button plain" aria-label={name} title={name} {onclick}>
+        <button type="button" class="button plain" aria-label={&name} title={&name} {disabled} {onclick}>
             { icon(path) }
         </button>
     }

@@ -1,6 +1,6 @@
 //! Notices. They float over the scene, so that it keeps its size.
 
-use crate::view::controls::icon;
+use crate::view::controls::icon_button;
 use page_core::command::Command;
 use page_core::notices::Notice;
 use page_core::share::releases::ReleaseOffer;
@@ -26,9 +26,7 @@ pub fn notices(notices: &[Notice], run: &Callback<Command>) -> Html {
                 role={if notice.alert { "alert" } else { "status" }}>
                 <p>{ &notice.text }</p>
                 <span>{ for action.or(release) }</span>
-                <button type="button" class="button plain" aria-label="Dismiss" title="Dismiss" onclick={dismiss}>
-                    { icon(icons::CLOSE) }
-                </button>
+                { icon_button(icons::CLOSE, "Dismiss", dismiss) }
             </div>
         }
     });

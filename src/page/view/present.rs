@@ -2,7 +2,7 @@
 //! buttons.
 
 use crate::dom::standalone;
-use crate::view::controls::{icon, icon_button};
+use crate::view::controls::{icon, icon_button, icon_tool};
 use crate::view::props::Page;
 use compare::Side;
 use page_core::command::Command;
@@ -92,9 +92,9 @@ impl Deck<'_> {
                 <div class="deck-bar">
                     <progress max={last.to_string()} value={self.present.at.to_string()} aria-label="Progress" />
                     <div class="row">
-                        { arrow(icons::BACK, "Previous slide (←)", self.present.at == 0 && !self.present.is_aside(), act(PresentCommand::Previous)) }
+                        { icon_tool(icons::BACK, "Previous slide (←)".into(), self.present.at == 0 && !self.present.is_aside(), act(PresentCommand::Previous)) }
                         <span class="count" aria-label={format!("Slide {} of {}", self.present.at + 1, last + 1)}>{ caption }</span>
-                        { arrow(icons::FORTH, "Next slide (→)", self.present.at == last && !self.present.is_aside(), act(PresentCommand::Next)) }
+                        { icon_tool(icons::FORTH, "Next slide (→)".into(), self.present.at == last && !self.present.is_aside(), act(PresentCommand::Next)) }
                         <span class="range" title="The part of the run that leads to this slide">{ self.range() }</span>
                         <span class="gap" />
                         { icon_button(path, name, act(PresentCommand::Play)) }
@@ -220,18 +220,5 @@ fn card(index: usize, slide: &Slide, picture: Option<AttrValue>) -> Html {
             <span class="still">{ for picture.map(|src| html! { <img alt="" {src} /> }) }</span>
             <span class="said">{ &slide.words }</span>
         </>
-    }
-}
-
-fn arrow(
-    path: &'static str,
-    name: &'static str,
-    disabled: bool,
-    onclick: Callback<MouseEvent>,
-) -> Html {
-    html! {
-        <button type="button" class="button plain" aria-label={name} title={name} {disabled} {onclick}>
-            { icon(path) }
-        </button>
     }
 }

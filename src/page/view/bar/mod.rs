@@ -9,7 +9,7 @@ pub mod received;
 pub mod welcome;
 use crate::dom::{clipboard, platform};
 use crate::view::bar::menu::{Group, Menu, Row, grouped_menu};
-use crate::view::controls::{icon, typed, value_of};
+use crate::view::controls::{icon, icon_tool, typed, value_of};
 use crate::view::memo::MemoView;
 use page_core::command::{Command, Edit};
 use page_core::gallery::story_groups;
@@ -140,10 +140,7 @@ fn tool(
         Some(does) => format!("{name}: {does} ({key})"),
         None => format!("{name} ({key})"),
     };
-    html! {
-        <button type="button" class="button plain" aria-label={title.clone()} {title}
-            disabled={does.is_none()} {onclick}>{ icon(path) }</button>
-    }
+    icon_tool(path, title.into(), does.is_none(), onclick)
 }
 
 /// The menu of the pattern's stories. The open one has a mark.

@@ -1,6 +1,6 @@
 //! The frame of a panel: a heading that collapses it, adds it to Watch, and moves it there.
 
-use crate::view::controls::icon;
+use crate::view::controls::{icon, icon_tool};
 use crate::view::memo::{MemoView, memo};
 use page_core::command::Command;
 use page_core::panels::command::PanelCommand;
@@ -78,10 +78,7 @@ impl MemoView for Head {
 fn tools(context: SectionContext<'_>, panel: Panel, title: &str) -> Html {
     let pinned = context.layout.is_pinned(panel);
     let button = |path: &'static str, label: String, enabled: bool, what: PanelCommand| {
-        html! {
-            <button type="button" class="button plain" aria-label={label.clone()} title={label}
-                disabled={!enabled} onclick={act(context, what)}>{ icon(path) }</button>
-        }
+        icon_tool(path, label.into(), !enabled, act(context, what))
     };
     let name = panel.name();
     let name = if name == "Chart" { title } else { name };

@@ -4,7 +4,7 @@
 use crate::dom::platform;
 use crate::view::bar::menu::{Menu, Row, menu};
 use crate::view::controls::icon;
-use crate::view::memo::{MemoView, memo};
+use crate::view::memo::{MemoView, memo, memo_of};
 use crate::view::props::Page;
 use crate::view::stage::architecture::selection;
 use crate::view::stage::architecture::tools::{self, Finder};
@@ -37,7 +37,7 @@ impl Page<'_> {
         html! {
             <>
                 <div>{ selection::buttons(self.model, run) }</div>
-                <div>if zooms { { memo(ZoomButtons { fits, run: run.clone() }) } }</div>
+                <div>if zooms { { zoom_buttons(fits, run) } }</div>
             </>
         }
     }
@@ -93,25 +93,19 @@ pub fn foot(pane: &Pane, run: &Callback<Command>) -> Html {
                 if pane.stage().is_design() {
                     { tools::legend() }
                 } else {
-                    { memo(Legend { info, kinds: pane.timeline.history().kinds() }) }
+                    { legend(info, pane.timeline.history().kinds()) }
                 }
             </div>
-            { memo(ZoomButtons { fits: pane.gestures.zoom() == Zoom::FIT, run: run.clone() }) }
+            { zoom_buttons(pane.gestures.zoom() == Zoom::FIT, run) }
         </>
     }
 }
 
 /// The legend of the message kinds that occur in the run.
-#[derive(PartialEq)]
-struct Legend {
-    info: Declared<Info>,
-    kinds: MessageKinds,
-}
-
-impl MemoView for Legend {
-    fn view(&self) -> Html {
-        let declared = self.info.0.messages.iter().enumerate();
-        let occurring = declared.filter(|(index, _)| self.kinds.has(*index)).map(|(_, kind)| {
+fn legend(info: Declared<Info>, kinds: MessageKinds) -> Html {
+    memo_of((info, kinds), move || {
+        let declared = info.0.messages.iter().enumerate();
+        let occurring = declared.filter(|(index, _)| kinds.has(*index)).map(|(_, kind)| {
             let look = glyphs::glyph(kind.glyph);
             let class = classes!("glyph", tone_class(kind.tone));
             html! {
@@ -126,7 +120,7 @@ impl MemoView for Legend {
         html! {
             <ul class="legend" aria-label="Kinds of messages">
                 { for occurring }
-                if self.kinds.any_lost() {
+                if kinds.any_lost() {
                     <li key="lost">
                         <svg viewBox="-12 -8 24 16" aria-hidden="true">
                             <path class="cross-mark" d="M-5 -5L5 5M5 -5L-5 5" />
@@ -136,33 +130,26 @@ impl MemoView for Legend {
                 }
             </ul>
         }
-    }
+    })
 }
 
-/// The buttons for zooming.
-#[derive(PartialEq)]
-struct ZoomButtons {
-    /// Whether the whole stage is shown.
-    fits: bool,
-    run: Callback<Command>,
-}
-
-impl MemoView for ZoomButtons {
-    fn view(&self) -> Html {
-        let look =
-            |act: StageCommand| self.run.reform(move |_: MouseEvent| Command::Stage(act.clone()));
+/// The buttons for zooming. `fits` says whether the whole stage is shown.
+fn zoom_buttons(fits: bool, run: &Callback<Command>) -> Html {
+    let run = run.clone();
+    memo_of((fits, run.clone()), move || {
+        let look = |act: StageCommand| run.reform(move |_: MouseEvent| Command::Stage(act.clone()));
         html! {
             <div class="looks" role="group" aria-label="Zoom">
                 <button type="button" class="button plain" aria-label="Zoom out" title="Zoom out (−)"
                     onclick={look(StageCommand::ZoomIn(false))}>{ icon(icons::MINUS) }</button>
-                <button type="button" class="button plain" aria-label="Fit" disabled={self.fits}
+                <button type="button" class="button plain" aria-label="Fit" disabled={fits}
                     title="Show the whole stage (0)"
                     onclick={look(StageCommand::Fit)}>{ icon(icons::ALL) }</button>
                 <button type="button" class="button plain" aria-label="Zoom in" title={format!("Zoom in (+), or {} + scroll", platform::command_key())}
                     onclick={look(StageCommand::ZoomIn(true))}>{ icon(icons::PLUS) }</button>
             </div>
         }
-    }
+    })
 }
 
 /// The button that heals, and the menu of faults.

@@ -1,7 +1,7 @@
 //! The controls for time: buttons that move the cursor, and the timeline.
 
 use crate::view::controls::{icon, icon_button, option, value_of};
-use crate::view::memo::{MemoView, memo};
+use crate::view::memo::{MemoView, memo, memo_of};
 use crate::view::props::Page;
 use crate::view::timeline::spacetime;
 use crate::view::timeline::tools::{fold, tools};
@@ -93,7 +93,7 @@ impl MemoView for Buttons {
                 { icon_button(icons::STEP, "Next event (.)", do_it(Command::Step)) }
                 { moment(icons::MOMENT_AFTER, "Next moment", "N", after, do_it(Command::NextMoment)) }
                 <output class="readout" id="readout" aria-label="Time" />
-                { memo(Speed(props.speed, run.clone())) }
+                { speeds(props.speed, run) }
                 <button type="button" class={classes!("button", "plain", "auto", auto.then_some("chosen"))}
                     aria-pressed={auto.to_string()} title="Slow down around elections, faults and violations, and speed up between them"
                     onclick={do_it(Command::Auto(!auto))}>
@@ -105,20 +105,17 @@ impl MemoView for Buttons {
 }
 
 /// The list of speeds, with the index of the chosen one.
-#[derive(PartialEq)]
-struct Speed(usize, Callback<Command>);
-
-impl MemoView for Speed {
-    fn view(&self) -> Html {
-        let Speed(chosen, run) = self;
+fn speeds(chosen: usize, run: &Callback<Command>) -> Html {
+    let run = run.clone();
+    memo_of((chosen, run.clone()), move || {
         let speed =
             run.reform(|event: Event| Command::Speed(value_of(&event).parse().unwrap_or(0)));
         html! {
             <select class="quiet-field" aria-label="Speed" title="How fast the run plays" onchange={speed}>
-                { for SPEEDS.iter().enumerate().map(|(index, (_, name))| option(&index.to_string(), name, index == *chosen)) }
+                { for SPEEDS.iter().enumerate().map(|(index, (_, name))| option(&index.to_string(), name, index == chosen)) }
             </select>
         }
-    }
+    })
 }
 
 /// The branch, the next moment, the end, and the view of the timeline.

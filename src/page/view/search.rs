@@ -3,7 +3,7 @@
 //! readers.
 
 use crate::dom::standalone;
-use crate::view::controls::{checked_of, icon, option, value_of};
+use crate::view::controls::{checked_of, icon, on_submit, option, value_of};
 use crate::view::reruns::questions;
 use crate::view::review::capacity;
 use page_core::command::{Command, Edit};
@@ -50,10 +50,7 @@ fn form(panel: &SearchPanel, scenario: &Scenario, run: &Callback<Command>) -> Ht
     let act = run.reform(Command::Search);
     let properties = (scenario.pattern.properties)(&scenario.setup);
     let wanted = panel.property(scenario);
-    let onsubmit = act.reform(|event: SubmitEvent| {
-        event.prevent_default();
-        SearchCommand::Begin
-    });
+    let onsubmit = on_submit(run, |_| Some(Command::Search(SearchCommand::Begin)));
     let onschedules = act.reform(|event: InputEvent| SearchCommand::Schedules(value_of(&event)));
     let onlasts = act.reform(|event: InputEvent| SearchCommand::Lasts(value_of(&event)));
     let onproperty = act.reform(|event: Event| SearchCommand::Property(value_of(&event)));

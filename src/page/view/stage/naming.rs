@@ -1,9 +1,9 @@
 //! The field for the name of a node, at the place of its label. A double press on the label, F2 or the
 //! node's menu opens it.
 
-use crate::dom::browser::window;
+use crate::dom::browser::document;
 use crate::dom::pointer::under;
-use crate::view::controls::value_of;
+use crate::view::controls::{maybe, value_of};
 use crate::view::props::Page;
 use kernel::ids::NodeId;
 use page_core::command::Command;
@@ -21,34 +21,29 @@ const SIZE: (f64, f64) = (168.0, 30.0);
 
 /// A double press on a label, or on the name within the node, opens the field.
 pub fn pressed_twice(run: &Callback<Command>) -> Callback<MouseEvent> {
-    let run = run.clone();
-    Callback::from(move |event: MouseEvent| {
+    maybe(run, |event: MouseEvent| {
         // The stage captures the pointer, so it is the target of the event.
         let (x, y) = (event.client_x() as f32, event.client_y() as f32);
-        let hit = window().and_then(|it| it.document()?.element_from_point(x, y));
-        let text = hit.filter(|it| {
-            it.matches(".node :is(.called, .name) text, .block .body").unwrap_or(false)
-        });
-        text.iter().for_each(|it| open(it, &run));
+        let hit = document()?.element_from_point(x, y)?;
+        let is_name = hit.matches(".node :is(.called, .name) text, .block .body") == Ok(true);
+        if is_name { open(&hit) } else { None }
     })
 }
 
 /// F2 on a node opens the field.
 pub fn key_pressed(run: &Callback<Command>) -> Callback<KeyboardEvent> {
-    let run = run.clone();
-    Callback::from(move |event: KeyboardEvent| {
-        let element = event.target_dyn_into::<Element>();
-        if event.key() == "F2" {
-            element.iter().for_each(|it| open(it, &run));
-        }
+    maybe(run, |event: KeyboardEvent| {
+        let element = event.target_dyn_into::<Element>()?;
+        if event.key() == "F2" { open(&element) } else { None }
     })
 }
 
-fn open(element: &Element, run: &Callback<Command>) {
+fn open(element: &Element) -> Option<Command> {
     let card = element.closest("[data-block]").ok().flatten();
     let first = card.and_then(|it| it.get_attribute("data-block")?.parse().ok());
-    if let Target::Node(id) = first.map_or_else(|| under(element), |id| Target::Node(NodeId(id))) {
-        run.emit(Command::Stage(StageCommand::EditName(Some(id))));
+    match first.map_or_else(|| under(element), |id| Target::Node(NodeId(id))) {
+        Target::Node(id) => Some(Command::Stage(StageCommand::EditName(Some(id)))),
+        _ => None,
     }
 }
 

@@ -107,20 +107,13 @@ impl MemoView for ItemView {
         let item = &*self.item;
         let elements: Html = item.elements.iter().map(element).collect();
         let faint = (item.is_faint || self.is_lifted).then_some("faint");
+        let open = |selection| Command::Open(selection, self.at);
         let (class, command) = match self.role {
-            Role::Card { index, .. } => {
-                ("block", Command::Open(Selection::NodeGroup(index), self.at))
-            }
-            Role::Place { index, .. } => {
-                ("place", Command::Open(Selection::NodeGroup(index), self.at))
-            }
-            Role::Route { ends, .. } => {
-                ("route", Command::Open(Selection::Link(ends.0, ends.1), self.at))
-            }
-            Role::Replica { node, .. } => {
-                ("replica", Command::Open(Selection::Node(node), self.at))
-            }
-            Role::Message(id) => ("message", Command::Open(Selection::Message(id), self.at)),
+            Role::Card { index, .. } => ("block", open(Selection::NodeGroup(index))),
+            Role::Place { index, .. } => ("place", open(Selection::NodeGroup(index))),
+            Role::Route { ends, .. } => ("route", open(Selection::Link(ends.0, ends.1))),
+            Role::Replica { node, .. } => ("replica", open(Selection::Node(node))),
+            Role::Message(id) => ("message", open(Selection::Message(id))),
             Role::Partition => ("crack", Command::Heal),
             Role::Annotation => {
                 return html! { <g class={classes!("annotation", faint)} aria-hidden="true">{ elements }</g> };

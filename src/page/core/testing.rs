@@ -60,6 +60,5 @@ pub fn act(model: &mut Model, text: &str) {
 
 /// The change of one setting of a block.
 pub fn setting(block: &str, key: &str, value: &str) -> Change {
-    let part = Part::Block(block.into());
-    Change::Set { part, key: key.into(), value: value.into(), everywhere: false }
+    crate::design::set(Part::Block(block.into()), key, value.into())
 }

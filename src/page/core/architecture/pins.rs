@@ -44,12 +44,7 @@ impl Diagram {
 }
 
 fn set_pin(block: &Block, value: String) -> Change {
-    Change::Set {
-        part: Part::Block(block.name.clone()),
-        key: key_name::PIN.into(),
-        value,
-        everywhere: false,
-    }
+    crate::design::set(Part::Block(block.name.clone()), key_name::PIN, value)
 }
 
 impl Pane {

@@ -20,7 +20,7 @@ use crate::shared::{ByAddress, readable};
 use kernel::action::Timed;
 use kernel::ids::{Names, NodeId};
 use pattern::declare::Info;
-use pattern::editor::Part;
+use pattern::editor::{Change, Part};
 use run::frame::Frame;
 use scenario::{Grammar, Scenario};
 use std::rc::Rc;
@@ -86,6 +86,11 @@ impl Canvas {
 /// The statements of a scenario, as its editor takes them.
 pub fn statements(scenario: &Scenario) -> Vec<&str> {
     scenario::places::without(scenario).iter().map(String::as_str).collect()
+}
+
+/// The change of one setting of one part.
+pub fn set(part: Part, key: &str, value: String) -> Change {
+    Change::Set { part, key: key.into(), value, everywhere: false }
 }
 
 /// The name of the block that a node belongs to.

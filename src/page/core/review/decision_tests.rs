@@ -16,12 +16,7 @@ promise charged at most once\nuntil 3s\n";
 
 fn drop_retries(callee: &str) -> Command {
     let part = Part::Edge("users".into(), callee.into());
-    Command::Design(Change::Set {
-        part,
-        key: "retries".into(),
-        value: "0".into(),
-        everywhere: false,
-    })
+    Command::Design(crate::design::set(part, "retries", "0".into()))
 }
 
 fn changes_after(page: &mut Page, command: Command) -> Changes {

@@ -2,7 +2,8 @@
 
 use crate::view::controls::{checked_of, icon, open_list, option, set_text, typed, value_of};
 use page_core::command::Command;
-use pattern::editor::{Change, Form, Part, Setting};
+use page_core::design;
+use pattern::editor::{Form, Part, Setting};
 use view::icons;
 use web_sys::Element;
 use yew::prelude::*;
@@ -42,14 +43,7 @@ impl Fields<'_> {
 
     pub fn set(&self, key: &str) -> Callback<String> {
         let (part, key) = (self.part.clone(), key.to_string());
-        self.run.reform(move |value| {
-            Command::Design(Change::Set {
-                part: part.clone(),
-                key: key.clone(),
-                value,
-                everywhere: false,
-            })
-        })
+        self.run.reform(move |value| Command::Design(design::set(part.clone(), &key, value)))
     }
 
     /// A value that is typed. A bare number gets the unit.

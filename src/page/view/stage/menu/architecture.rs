@@ -67,8 +67,7 @@ fn distances(menu: &Menu, diagram: &Diagram, region: &str) -> Html {
     let field = |([from, to], latency): &([String; 2], Duration)| {
         let part = Part::Edge(from.clone(), to.clone());
         let onchange = menu.run.reform(move |event: Event| {
-            let (key, value) = ("distance".into(), value_of(&event));
-            Command::Design(Change::Set { part: part.clone(), key, value, everywhere: false })
+            Command::Design(page_core::design::set(part.clone(), "distance", value_of(&event)))
         });
         html! {
             <label>{ format!("{to} ") }

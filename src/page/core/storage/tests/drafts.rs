@@ -72,8 +72,7 @@ fn a_draft_ends_when_it_runs_or_is_reverted_or_discarded() {
         visit(&storage, title).type_in("unfinished");
     }
     let mut tab = visit(&storage, "A");
-    tab.type_in(&DESIGN.replace("3ms", "4ms"));
-    tab.run(Command::Editor(EditorCommand::Paused { is_valid: true, part: None }));
+    tab.type_valid(&DESIGN.replace("3ms", "4ms"));
     tab.follow(scenario("B"), "");
     tab.run(Command::Editor(EditorCommand::Revert));
     assert_eq!((tab.text().as_str(), stored_drafts(&storage)), (DESIGN, 1));

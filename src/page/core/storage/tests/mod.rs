@@ -191,6 +191,14 @@ impl Tab {
     }
 }
 
+/// A new storage, and a tab that has saved work with this title there.
+fn working_on(title: &str) -> (Storage, Tab) {
+    let storage = Storage::default();
+    let mut tab = Tab::open(&storage);
+    tab.name(title);
+    (storage, tab)
+}
+
 #[test]
 fn changes_are_saved_at_once_but_unchanged_stories_are_not() {
     let storage = Storage::default();
@@ -209,9 +217,7 @@ fn changes_are_saved_at_once_but_unchanged_stories_are_not() {
 
 #[test]
 fn undo_returns_to_the_previous_document_and_its_saved_value() {
-    let storage = Storage::default();
-    let mut tab = Tab::open(&storage);
-    tab.name("Mine");
+    let (storage, mut tab) = working_on("Mine");
     tab.keep(StorageCommand::Paste(RAFT.into()));
     assert_eq!(tab.title(), "A link");
     tab.run(Command::Undo);
@@ -221,9 +227,7 @@ fn undo_returns_to_the_previous_document_and_its_saved_value() {
 
 #[test]
 fn two_tabs_that_go_on_with_one_work_keep_two() {
-    let storage = Storage::default();
-    let mut here = Tab::open(&storage);
-    here.name("Shared");
+    let (storage, mut here) = working_on("Shared");
     let mut there = Tab::open(&storage);
     assert_eq!(there.title(), "Shared");
     here.name("Here");
@@ -240,9 +244,7 @@ fn two_tabs_that_go_on_with_one_work_keep_two() {
 
 #[test]
 fn a_full_storage_loses_nothing_and_is_reported_once() {
-    let storage = Storage::default();
-    let mut tab = Tab::open(&storage);
-    tab.name("Before");
+    let (storage, mut tab) = working_on("Before");
     storage.is_full.set(true);
     let messages = |tab: &Tab| {
         tab.model.notices.iter().filter(|it| it.text.contains("storage is full")).count()
@@ -321,9 +323,7 @@ fn however_many_scenarios_there_are_none_is_removed_and_all_are_listed() {
 
 #[test]
 fn the_browser_returns_to_what_was_open_before_and_to_its_saved_value() {
-    let storage = Storage::default();
-    let mut tab = Tab::open(&storage);
-    tab.name("Mine");
+    let (storage, mut tab) = working_on("Mine");
     tab.run(Command::OpenPattern("saga-orchestration", 0));
     tab.run(Command::OpenPattern("raft", 0));
     assert_eq!(tab.visits.len(), 2);
@@ -335,9 +335,7 @@ fn the_browser_returns_to_what_was_open_before_and_to_its_saved_value() {
 
 #[test]
 fn one_error_is_shown_at_a_time() {
-    let storage = Storage::default();
-    let mut tab = Tab::open(&storage);
-    tab.name("Mine");
+    let (storage, mut tab) = working_on("Mine");
     let linked = Tab::load(&storage, None, Some(&format!("{RAFT}&with=nonsense")));
     assert!(linked.model.notices.iter().any(|it| it.alert));
     tab.run(Command::OpenPattern("saga-orchestration", 0));
@@ -371,9 +369,7 @@ fn values_of_earlier_pages_move_to_todays_keys_and_format_or_stay() {
 
 #[test]
 fn a_link_is_opened_beside_the_work_that_it_finds() {
-    let storage = Storage::default();
-    let mut first = Tab::open(&storage);
-    first.name("Mine");
+    let (storage, _) = working_on("Mine");
     let linked = Tab::load(&storage, None, Some(RAFT));
     assert_eq!(linked.title(), "A link");
     assert_eq!(*linked.model.notices, []);
@@ -382,9 +378,7 @@ fn a_link_is_opened_beside_the_work_that_it_finds() {
 
 #[test]
 fn a_tab_that_is_loaded_anew_shows_what_it_showed() {
-    let storage = Storage::default();
-    let mut tab = Tab::open(&storage);
-    tab.name("Mine");
+    let (storage, mut tab) = working_on("Mine");
     tab.run(Command::OpenPattern("saga-orchestration", 0));
     let story = tab.title().to_string();
     tab.keep(StorageCommand::Leave);
@@ -396,9 +390,7 @@ fn a_tab_that_is_loaded_anew_shows_what_it_showed() {
 
 #[test]
 fn the_list_removes_puts_back_and_renames() {
-    let storage = Storage::default();
-    let mut tab = Tab::open(&storage);
-    tab.name("One");
+    let (storage, mut tab) = working_on("One");
     tab.run(Command::OpenPattern("saga-orchestration", 0));
     tab.name("Two");
     tab.keep(StorageCommand::Recent(true));
@@ -483,9 +475,7 @@ fn reports_crash(tab: &Tab) -> bool {
 #[test]
 fn an_edit_that_crashes_is_saved_and_the_version_before_it_opens() {
     keep_journal();
-    let storage = Storage::default();
-    let mut tab = Tab::open(&storage);
-    tab.name("Before");
+    let (storage, mut tab) = working_on("Before");
     // No effect is carried out after a crash.
     drop(update(&mut tab.model, Command::Edit(Edit::Title("Fatal".into()))));
     crash(&storage);
@@ -498,9 +488,7 @@ fn an_edit_that_crashes_is_saved_and_the_version_before_it_opens() {
 #[test]
 fn work_that_has_crashed_is_only_run_again_when_the_user_opens_it() {
     keep_journal();
-    let storage = Storage::default();
-    let mut tab = Tab::open(&storage);
-    tab.name("Fatal");
+    let (storage, mut tab) = working_on("Fatal");
     crash(&storage);
     for remembered in [tab.remembered.take(), None] {
         tab = Tab::load(&storage, remembered, None);

@@ -53,9 +53,7 @@ fn a_download_only_settles_the_work_that_it_has() {
 
 #[test]
 fn refused_work_does_not_overwrite_that_of_another_tab() {
-    let storage = Storage::default();
-    let mut here = Tab::open(&storage);
-    here.name("Shared");
+    let (storage, mut here) = working_on("Shared");
     let mut there = Tab::open(&storage);
     storage.is_full.set(true);
     here.name("Changed here");

@@ -11,6 +11,7 @@ use crate::review::command::ReviewCommand;
 use crate::review::crew::Status;
 use crate::review::shown::{FaultTable, ReviewPanel};
 use crate::review::update::REVIEWER;
+use crate::search::command::SearchCommand;
 use crate::startup::update::StartupSources;
 use crate::testing::{link_to, open_from, parse, setting};
 use crate::update::update;
@@ -134,7 +135,10 @@ impl Page {
     pub fn work(&mut self, most: usize) {
         for _ in 0..most {
             let Some((job, event)) = self.events.pop_front() else { return };
-            self.review(ReviewCommand::Workers(job, event));
+            match job {
+                Job::Search => self.press(Command::Search(SearchCommand::Workers(event))),
+                _ => self.review(ReviewCommand::Workers(job, event)),
+            }
         }
     }
 

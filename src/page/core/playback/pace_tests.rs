@@ -9,11 +9,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::command::Command;
 use crate::model::{Browser, Model};
+use crate::reruns::violated;
+use crate::sandbox::live_tests::compare_with_golden;
 use crate::startup::opening;
 use crate::testing::first_page;
 use crate::update::update;
 use kernel::time::Time;
-use run::frame::PropertyStatus;
 use scenario::Scenario;
 use view::text::decimal::tenths;
 
@@ -65,19 +66,11 @@ fn every_story_begins_soon_and_comes_to_its_point() {
         }
     }
     assert!(slow.is_empty(), "{} stories are too slow:\n{}", slow.len(), slow.join(""));
-    if std::env::var_os("UPDATE_GOLDEN").is_some() {
-        std::fs::write(TABLE, &table).expect("the table can be written");
-    }
-    let known = std::fs::read_to_string(TABLE).unwrap_or_default();
-    let changed = table.lines().zip(known.lines()).find(|(now, known)| now != known);
-    assert!(
-        known == table,
-        "tests/catalogue/stories.md is out of date (see above how to write it): {changed:?}"
-    );
+    compare_with_golden(TABLE, &table);
 }
 
 /// The table of all stories.
-const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/catalogue/stories.md");
+const TABLE: &str = "../../../tests/catalogue/stories.md";
 
 const HEAD: &str = "\
 # Stories
@@ -117,11 +110,7 @@ fn watch(model: &mut Model, story: &Scenario) -> Watched {
 fn verdict(story: &Scenario) -> Option<Time> {
     let mut sim = story.start().expect("the story starts");
     sim.seek(story.until).expect("the story ends");
-    let breaches = sim.frame().properties.into_iter().filter_map(|it| match it.status {
-        PropertyStatus::Violated(breach) => Some(breach.at),
-        _ => None,
-    });
-    breaches.min()
+    violated(&sim.frame().properties).map(|(_, at)| at)
 }
 
 fn page() -> Model {

@@ -97,10 +97,6 @@ mod tests {
     use crate::update::update;
     use kernel::time::Time;
 
-    fn reload(fragment: &str, tab: Option<String>) -> Model {
-        open_from(&StartupSources { tab, ..visit(fragment) })
-    }
-
     fn shown(model: &Model) -> &Scenario {
         model.panes.active().session.document()
     }
@@ -158,20 +154,18 @@ mod tests {
 
     #[test]
     fn a_reload_keeps_the_time_unless_the_address_has_one() {
-        let mut model = open("#fencing");
-        update(&mut model, Command::Seek(Time(300_000)));
-        let tab = remembered_tab(&mut model);
-        for (fragment, at) in [("#fencing", 300_000), ("#fencing&t=0.1s", 100_000), ("#lease", 0)] {
-            assert_eq!(reload(fragment, tab.clone()).panes.active().session.now(), Time(at));
+        for (opened, reloaded, at) in [
+            ("#fencing", "#fencing", 300_000),
+            ("#fencing", "#fencing&t=0.1s", 100_000),
+            ("#fencing", "#lease", 0),
+            ("#fencing/live", "#fencing/live", 300_000),
+        ] {
+            let mut model = open(opened);
+            update(&mut model, Command::Seek(Time(300_000)));
+            let tab = remembered_tab(&mut model);
+            let again = open_from(&StartupSources { tab, ..visit(reloaded) });
+            assert_eq!(again.panes.active().session.now(), Time(at), "{reloaded}");
         }
-    }
-
-    #[test]
-    fn a_reload_keeps_the_time_of_a_live_run() {
-        let mut model = open("#fencing/live");
-        update(&mut model, Command::Seek(Time(300_000)));
-        let tab = remembered_tab(&mut model);
-        assert_eq!(reload("#fencing/live", tab).panes.active().session.now(), Time(300_000));
     }
 
     #[test]

@@ -57,6 +57,12 @@ fn said(model: &Model, name: &str) -> String {
     all.filter(|it| it.split(':').next() == Some(name)).collect::<Vec<_>>().join("; ")
 }
 
+#[track_caller]
+fn assert_says(model: &Model, name: &str, words: &str) {
+    let description = said(model, name);
+    assert!(description.contains(words), "{description}");
+}
+
 /// The index of a grip, and its middle.
 pub(crate) fn grip(model: &Model, name: &str) -> (usize, Point) {
     let diagram = diagram(model);
@@ -88,31 +94,23 @@ fn actions(model: &Model) -> Vec<String> {
 fn cards_and_edges_have_the_metrics_of_the_last_second() {
     let calm = shop("");
     assert!(said(&calm, "users").starts_with("users: load, 100% succeed, 100/s, p99 "));
-    assert!(said(&calm, "api").contains("×2, workers "));
+    assert_says(&calm, "api", "×2, workers ");
     assert!(
         !said(&calm, "api").contains("queue") && !said(&calm, "api to bank").contains("retries")
     );
 
     let slow = shop("at 1s input bank latency 9s\n");
-    assert!(
-        said(&slow, "api").contains("workers 8/8, queue 20, 100% queue full"),
-        "{}",
-        said(&slow, "api")
-    );
-    assert!(said(&slow, "bank").contains("latency 9s"));
-    assert!(said(&slow, "bank").contains("usually 20ms"));
+    assert_says(&slow, "api", "workers 8/8, queue 20, 100% queue full");
+    assert_says(&slow, "bank", "latency 9s");
+    assert_says(&slow, "bank", "usually 20ms");
     assert_eq!(
         said(&slow, "api to bank"),
         "api to bank: 0/s, 8 in flight, default timeout 30 s, 1 retry"
     );
-    assert!(said(&slow, "users").contains(" 0% succeed"));
+    assert_says(&slow, "users", " 0% succeed");
 
     let failing = shop("at 1s input bank errors 100%\n");
-    assert!(
-        said(&failing, "api to bank").contains("100/s, +100/s retries, 100% errors"),
-        "{}",
-        said(&failing, "api to bank")
-    );
+    assert_says(&failing, "api to bank", "100/s, +100/s retries, 100% errors");
     let repaired = shop("at 1s input bank errors 100%\nat 1.5s input bank reset\n");
     assert!(
         !said(&repaired, "api to bank").contains("errors")
@@ -123,7 +121,7 @@ fn cards_and_edges_have_the_metrics_of_the_last_second() {
 #[test]
 fn a_fault_shows_on_its_block_and_on_its_zone() {
     let model = shop("at 1s crash zone east-b\n");
-    assert!(said(&model, "api").contains("1 of 2 down"));
+    assert_says(&model, "api", "1 of 2 down");
     assert_eq!(
         [said(&model, "zone east-a"), said(&model, "zone east-b")],
         ["zone east-a", "zone east-b: down"]
@@ -147,7 +145,7 @@ fn what_is_dragged_away_is_partitioned_until_it_is_dropped_on_the_other_side() {
             "{:?}",
             actions(&model)
         );
-        assert!(said(&model, name).contains("cut off"), "{}", said(&model, name));
+        assert_says(&model, name, "cut off");
         let users = grip(&model, "users").1;
         drag(&mut model, Target::NodeGroup(index), at, users);
         assert!(model.panes.active().session.frame().partition.is_empty(), "{name}");
@@ -159,7 +157,7 @@ fn keys_partition_a_card_and_bring_it_back() {
     let mut model = shop("");
     let bank = DragTarget::NodeGroup(grip(&model, "bank").0);
     update(&mut model, Command::Stage(StageCommand::MoveSideways(bank, true)));
-    assert!(said(&model, "api to bank").contains("cut"));
+    assert_says(&model, "api to bank", "cut");
     update(&mut model, Command::Stage(StageCommand::MoveSideways(bank, false)));
     assert!(!said(&model, "api to bank").contains("cut"));
 }

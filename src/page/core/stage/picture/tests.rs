@@ -45,20 +45,17 @@ const N: [NodeId; 5] = [NodeId(0), NodeId(1), NodeId(2), NodeId(3), NodeId(4)];
 #[test]
 fn dragging_a_node_away_partitions_it_and_back_heals_it() {
     let (mut session, mut picture) = at_one_second("raft");
-    let from = picture.shown().at(N[4]);
-    let command = drag(&mut picture, Target::Node(N[4]), from, point(40.0, from.y), false);
-    act(&mut session, &mut picture, command);
+    let edge = point(40.0, picture.shown().at(N[4]).y);
+    pull(&mut session, &mut picture, N[4], edge);
     assert_eq!(session.frame().partition, [vec![N[4]], vec![N[0], N[1], N[2], N[3]]]);
     // A second node is dragged to the partition of the first.
-    let (from, to) = (picture.rest.at(N[3]), picture.rest.islands[0].centre);
-    let command = drag(&mut picture, Target::Node(N[3]), from, to, false);
-    act(&mut session, &mut picture, command);
+    let island = picture.rest.islands[0].centre;
+    pull(&mut session, &mut picture, N[3], island);
     assert_eq!(session.frame().partition, [vec![N[3], N[4]], vec![N[0], N[1], N[2]]]);
     // Both are dragged back.
     for node in [N[3], N[4]] {
-        let (from, to) = (picture.rest.at(node), picture.rest.islands[1].centre);
-        let command = drag(&mut picture, Target::Node(node), from, to, false);
-        act(&mut session, &mut picture, command);
+        let others = picture.rest.islands[1].centre;
+        pull(&mut session, &mut picture, node, others);
         if session.frame().partition.is_empty() {
             break;
         }
@@ -98,11 +95,7 @@ fn a_stroke_between_servers_partitions_them_and_a_short_one_cuts_a_link() {
     let command = drag(&mut picture, Target::Ground, top, bottom, false);
     act(&mut session, &mut picture, command);
     assert_eq!(session.frame().partition.len(), 2);
-    let (mut session, mut picture) = at_one_second("raft");
-    let middle = picture.shown().at(N[0]).towards(picture.shown().at(N[1]), 0.5);
-    let (from, to) = (point(middle.x - 8.0, middle.y + 8.0), point(middle.x + 8.0, middle.y - 8.0));
-    let command = drag(&mut picture, Target::Ground, from, to, false);
-    act(&mut session, &mut picture, command);
+    let session = after_short_stroke(false);
     assert!(session.frame().partition.is_empty());
     let cuts: Vec<_> = session.frame().cuts.iter().map(|(a, b, _)| (*a, *b)).collect();
     assert_eq!(cuts, [(N[0], N[1]), (N[1], N[0])]);
@@ -110,12 +103,17 @@ fn a_stroke_between_servers_partitions_them_and_a_short_one_cuts_a_link() {
 
 #[test]
 fn with_shift_a_stroke_cuts_one_way() {
+    assert_eq!(after_short_stroke(true).frame().cuts.len(), 1);
+}
+
+/// Draws across the link between the first two servers.
+fn after_short_stroke(shift: bool) -> Session {
     let (mut session, mut picture) = at_one_second("raft");
     let middle = picture.shown().at(N[0]).towards(picture.shown().at(N[1]), 0.5);
-    let (from, to) = (point(middle.x - 8.0, middle.y + 8.0), point(middle.x + 8.0, middle.y - 8.0));
-    let command = drag(&mut picture, Target::Ground, from, to, true);
+    let across = point(8.0, -8.0);
+    let command = drag(&mut picture, Target::Ground, middle - across, middle + across, shift);
     act(&mut session, &mut picture, command);
-    assert_eq!(session.frame().cuts.len(), 1);
+    session
 }
 
 #[test]

@@ -134,7 +134,10 @@ impl Model {
             Command::NotLoaded(chunk) => {
                 self.report_error(chunk.not_loaded(), Some(Topic::NotLoaded(chunk)));
             }
-            Command::ShowBranch(branch) => self.switch_version(|session| session.show(branch)),
+            Command::ShowBranch(branch) => {
+                let result = self.panes.active_mut().session.show(branch);
+                self.finish_change(result);
+            }
             Command::Compare(branch) => self.compare_branch(branch),
             Command::Undo => self.step_history(false),
             Command::Redo => self.step_history(true),
@@ -312,9 +315,9 @@ impl Model {
         }
     }
 
-    /// Replaces the version of the scenario.
-    fn switch_version(&mut self, take: impl FnOnce(&mut Session) -> Result<(), String>) {
-        match take(&mut self.panes.active_mut().session) {
+    /// Saves the scenario after a change, or shows why the change was refused.
+    pub(crate) fn finish_change(&mut self, result: Result<(), String>) {
+        match result {
             Ok(()) => self.changed(),
             Err(sentence) => self.notify(Notice::alert(sentence)),
         }

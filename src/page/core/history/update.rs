@@ -31,10 +31,7 @@ impl Model {
         let result = self.history.step(redo, &mut sessions);
         self.follow_opening();
         self.panes.iter_mut().for_each(Pane::follow);
-        match result {
-            Ok(()) => self.changed(),
-            Err(sentence) => self.notify(Notice::alert(sentence)),
-        }
+        self.finish_change(result);
     }
 
     /// Changes the scenario of the active pane, and that of the other one too if faults are applied

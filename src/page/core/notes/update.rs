@@ -7,7 +7,6 @@ use crate::effect::Effect;
 use crate::model::Model;
 use crate::notes::command::{NoteCommand, NoteEdit};
 use crate::notes::form::Form;
-use crate::notices::Notice;
 use crate::storage::settings;
 use scenario::Note;
 
@@ -140,9 +139,7 @@ impl Model {
     }
 
     pub(crate) fn change_note(&mut self, edit: NoteEdit) {
-        match self.change_here(Edit::Note(edit)) {
-            Ok(()) => self.changed(),
-            Err(sentence) => self.notify(Notice::alert(sentence)),
-        }
+        let result = self.change_here(Edit::Note(edit));
+        self.finish_change(result);
     }
 }

@@ -1,6 +1,6 @@
 //! Planted bugs, which the properties must catch.
 
-use super::{Clocks, Message, Stamped, Timer};
+use super::{Clocks, Message, Timer};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
@@ -50,7 +50,7 @@ impl Planted for Clocks {
             scenario: "pattern clocks nodes=2 every=0ms\nat 1s input n0 write\nat 1s input n1 write\n\
                        until 8s",
             mutation: Mutation::<Self>::Message(|params, node, disk, (from, message), cx| {
-                if let Message::Replicate(Stamped(write)) = &message {
+                if let Message::Replicate(write) = &message {
                     disk.register = vec![write.clone()];
                 }
                 params.on_message(node, disk, from, message, cx);

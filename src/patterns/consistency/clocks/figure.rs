@@ -4,7 +4,7 @@
 use super::properties::{Fresh, Order};
 use super::protocol::{Snowflake, Write};
 use super::view::register_text;
-use super::{Clock, Clocks, Cluster, Message, Stamped, Timer};
+use super::{Clock, Clocks, Cluster, Message, Timer};
 use crate::shared::exchange::{broadcast, first_cut};
 use common::steps::stopped;
 use common::truetime::{Interval, in_millis, interval_lane};
@@ -122,7 +122,7 @@ impl Timestamps {
     }
 
     fn observe_receipt(&mut self, params: &Clocks, cluster: &Cluster, step: &Step<Clocks>) {
-        let Some((from, Message::Replicate(Stamped(write)))) = step.received() else { return };
+        let Some((from, Message::Replicate(write))) = step.received() else { return };
         let node = step.node;
         let disk = cluster.disk(node);
         let verb = if disk.register.contains(write) { "gets" } else { "drops" };

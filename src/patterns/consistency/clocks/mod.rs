@@ -8,7 +8,7 @@ mod protocol;
 mod testimony;
 mod view;
 
-pub use protocol::{Disk, Kind, Message, Stamped, State, Timer};
+pub use protocol::{Disk, Kind, Message, State, Timer};
 
 use common::truetime::beyond_uncertainty;
 use kernel::action::Action;

@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use super::protocol::{RESEND, Snowflake, Write};
-use super::{Clock, Clocks, Cluster, Kind, Message, Stamped};
+use super::{Clock, Clocks, Cluster, Kind, Message};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
@@ -125,7 +125,7 @@ impl Order {
             old.is_none_or(|old| clock.order(write, &old.write) == Some(Ordering::Greater))
         };
         let arrived = match received {
-            Some((_, Message::Replicate(Stamped(write)))) => Some(write),
+            Some((_, Message::Replicate(write))) => Some(write),
             Some((_, Message::Ack(_))) | None => None,
         };
         if let Some(write) = stamped.or(arrived)

@@ -94,7 +94,7 @@ impl Snowflake {
 
 /// A write to the register, with its timestamp by every clock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Write {
+pub struct Write {
     pub(super) node: NodeId,
     /// Its number among the writes of its node, from 1.
     pub(super) number: u32,
@@ -128,16 +128,12 @@ impl Clock {
     }
 }
 
-/// A write on its way to another replica.
-#[derive(Clone, Debug, Hash)]
-pub struct Stamped(pub(super) Write);
-
 messages! {
     /// A message between replicas.
     #[derive(Clone, Debug, Hash)]
     pub enum Message as Kind {
         /// A node sends its write with the timestamps to the others, and repeats it until they acknowledge it.
-        Replicate(Stamped) = "Replicate", Dart, Leading;
+        Replicate(Write) = "Replicate", Dart, Leading;
         /// A replica has received the write with this number, whether or not it kept it.
         Ack(u32) = "Ack", Ring, Quiet;
     }
@@ -241,7 +237,7 @@ pub(super) fn on_timer(state: &mut Node, timer: Timer, cx: &mut Context) {
 pub(super) fn on_message(_: &mut Node, from: NodeId, message: Message, cx: &mut Context) {
     let me = cx.me();
     match message {
-        Message::Replicate(Stamped(write)) => {
+        Message::Replicate(write) => {
             // Without the receive rule, this node's next write could be ordered before the one that it has just seen.
             if cx.params().merges {
                 cx.disk.clocks.merge(&write.logical);
@@ -376,7 +372,7 @@ fn replicate(cx: &mut Context) {
     let me = cx.me();
     for peer in cx.peers().filter(|peer| !reached.contains(*peer)) {
         ledger::accepted(cx, REPLICA_UPDATE, replica_lane(me, peer), write.number.into());
-        cx.send(peer, Message::Replicate(Stamped(write.clone())));
+        cx.send(peer, Message::Replicate(write.clone()));
         cx.set_timer(Timer::Resend, RESEND);
     }
 }

@@ -3,7 +3,7 @@
 //! the properties that deny it. `allowed_by` names a setting that accepts the harm.
 
 use super::protocol::{REGISTER, Write};
-use super::{Clock, Clocks, Message, Stamped};
+use super::{Clock, Clocks, Message};
 use pattern::clients::{Evidence, Rule, Sighting, Testimony, witness};
 use pattern::prelude::*;
 
@@ -11,7 +11,7 @@ pub(super) fn give(params: &Clocks, evidence: &Evidence<Clocks>, testimony: &mut
     // A write is not lost while a disk or a message has it. `None` is the initial state, in case nothing has any.
     let stored = evidence.cluster.ids().flat_map(|id| &evidence.cluster.disk(id).register);
     let in_flight = evidence.in_flight.iter().filter_map(|message| match message {
-        Message::Replicate(Stamped(write)) => Some(write),
+        Message::Replicate(write) => Some(write),
         Message::Ack(_) => None,
     });
     let values = stored.chain(in_flight).map(|write| Some(write.value.0)).chain([None]);

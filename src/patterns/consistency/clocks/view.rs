@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::protocol::{Hybrid, Logical, Snowflake, Write};
-use super::{Clock, Clocks, Disk, Message, Stamped, State};
+use super::{Clock, Clocks, Disk, Message, State};
 use common::truetime::in_millis;
 use pattern::prelude::*;
 
@@ -35,7 +35,7 @@ pub(super) fn disk(params: &Clocks, disk: &Disk) -> NodeView {
 }
 
 pub(super) fn message(params: &Clocks, message: &Message) -> MessageView {
-    let Message::Replicate(Stamped(write)) = message else { return MessageView::default() };
+    let Message::Replicate(write) = message else { return MessageView::default() };
     MessageView::new(write, &[("timestamp", &params.stamp(write))])
 }
 

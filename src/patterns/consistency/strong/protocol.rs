@@ -62,7 +62,7 @@ states! {
 }
 
 states! {
-    pub(super) enum ClientState {
+    pub enum ClientState {
         Idle: Quiet at (12, 50);
         /// Waits for the locks of both accounts.
         Locking: Trying at (50, 20);
@@ -81,7 +81,7 @@ pub enum Node {
     /// An account.
     Account(Account),
     /// A client.
-    Client(Client),
+    Client(ClientState),
 }
 
 #[derive(Clone, Debug, Hash)]
@@ -89,11 +89,6 @@ pub struct Account {
     pub(super) state: AccountState,
     /// The requests that wait for the lock. If a crash loses them, their clients retry.
     pub(super) waiting: Queue<Lock>,
-}
-
-#[derive(Clone, Debug, Hash)]
-pub struct Client {
-    pub(super) state: ClientState,
 }
 
 /// What survives a crash.
@@ -169,7 +164,7 @@ impl Transfer {
 impl Node {
     pub(super) fn boot(cx: &mut Context) -> Node {
         match cx.role() {
-            CLIENT => Node::Client(Client::boot(cx)),
+            CLIENT => Node::Client(ClientState::boot(cx)),
             _ => Node::Account(Account::boot(cx)),
         }
     }
@@ -198,12 +193,12 @@ impl Node {
     }
 }
 
-impl Client {
+impl ClientState {
     /// Resumes an open transfer, which may hold locks, or have written only one of its balances.
-    fn boot(cx: &mut Context) -> Client {
+    fn boot(cx: &mut Context) -> ClientState {
         testimony::client_booted(cx);
         cx.set_staggered(Timer::Workload, cx.params().every);
-        let mut client = Client { state: ClientState::Idle };
+        let mut client = ClientState::Idle;
         client.send_next(cx);
         client
     }
@@ -238,14 +233,14 @@ impl Client {
         let Some(transfer) = cx.disk.open else { return };
         let Transfer { tid, order: Order { from, to, .. }, balances, written, .. } = transfer;
         if let Some(updates) = transfer.updates() {
-            self.state = ClientState::Writing;
+            *self = ClientState::Writing;
             for Update { account, new, .. } in updates {
                 if !written.contains(NodeId(account)) {
                     cx.send(NodeId(account), Message::Write(tid, new));
                 }
             }
         } else {
-            self.state = ClientState::Locking;
+            *self = ClientState::Locking;
             // Without the safeguard `ordered`, the source comes first, and opposite transfers can deadlock.
             let accounts = if cx.params().ordered && to < from { [to, from] } else { [from, to] };
             let [first, second] = accounts.map(NodeId);
@@ -269,13 +264,13 @@ impl Client {
                 }
             }
             // A client that has lost its disk reuses ids, and may get old responses with them before it has written.
-            Message::Written(tid) if tid == transfer.tid && self.state == ClientState::Writing => {
+            Message::Written(tid) if tid == transfer.tid && *self == ClientState::Writing => {
                 transfer.written.insert(account);
                 if transfer.written.len() == 2 {
                     effects.cancel_timer(Timer::Request);
                     testimony::transfer_ended(transfer, effects);
                     disk.open = None;
-                    self.state = ClientState::Idle;
+                    *self = ClientState::Idle;
                 }
             }
             // A response to an earlier transfer.

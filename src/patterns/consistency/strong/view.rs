@@ -7,7 +7,7 @@ use pattern::prelude::*;
 pub(super) fn state(node: &Node) -> u8 {
     match node {
         Node::Account(account) => account.state as u8,
-        Node::Client(client) => client.state as u8,
+        Node::Client(state) => *state as u8,
     }
 }
 

@@ -4,8 +4,8 @@
 use super::properties::CONVERGES;
 use super::{Cap, Cluster, Message, Mode, Node, REGISTER, Replica, Timer};
 use crate::shared::accesses::{Accesses, RequestId};
+use common::logs::talk;
 use common::quorum::majority;
-use common::steps::obstacle;
 use kernel::history::Call;
 use kernel::vec_map::VecMap;
 use pattern::figure::ledger::marked;
@@ -249,7 +249,7 @@ impl Sides {
         if let Some(harm) = self.harm(cluster) {
             return harm;
         }
-        let linked = |a, b| obstacle(cluster, a, b).is_none();
+        let linked = |a, b| talk(cluster, a, b);
         // A node is linked with itself unless it is stopped. The clients' ids follow those of the replicas.
         let runs = |id: &NodeId| linked(*id, *id);
         let reach = |id| params.replicas().filter(|other| linked(id, *other)).count() as u16;

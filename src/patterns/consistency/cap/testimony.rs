@@ -3,8 +3,8 @@
 //! the properties that deny it. `allowed_by` names a setting that accepts the harm.
 
 use super::{Cap, Cluster, Context, Message, Mode, Node, REGISTER, Version};
-use common::quorum::majority;
-use common::steps::obstacle;
+use common::logs::talk;
+use common::quorum::{is_reached_by, majority};
 use pattern::clients::{Evidence, Rule, Sighting, Testimony, witness};
 use pattern::ledger;
 use pattern::prelude::*;
@@ -41,8 +41,8 @@ pub(super) fn give(params: &Cap, evidence: &Evidence<Cap>, testimony: &mut Testi
 fn waits_for_majority(params: &Cap, cluster: &Cluster, testimony: &Testimony) -> bool {
     let lacks_majority = |client| {
         let node = params.node_of(client);
-        let reached = params.replicas().filter(|other| obstacle(cluster, node, *other).is_none());
-        obstacle(cluster, client, node).is_none() && reached.count() < majority(params.nodes).into()
+        talk(cluster, client, node)
+            && !is_reached_by(cluster, node, params.replicas().collect(), majority(params.nodes))
     };
     let mut clients = cluster.ids().skip(params.nodes.into());
     clients.any(lacks_majority)

@@ -5,7 +5,7 @@
 use super::properties::{copies, waiting};
 use super::versions::{Siblings, Version};
 use super::*;
-use common::steps::obstacle;
+use common::logs::talk;
 use pattern::clients::{Evidence, Rule, Sighting, Testimony};
 
 pub(super) fn give(params: &Quorum, evidence: &Evidence<Quorum>, testimony: &mut Testimony) {
@@ -76,7 +76,7 @@ fn lacks_quorums(params: &Quorum, cluster: &Cluster) -> bool {
 
 /// How many replicas of a key a client reaches through the best coordinator.
 pub(super) fn reachable(params: &Quorum, cluster: &Cluster, client: NodeId, key: Key) -> u16 {
-    let works = |from, to| obstacle(cluster, from, to).is_none();
+    let works = |from, to| talk(cluster, from, to);
     let coordinators = params.ring(key).filter(|id| works(client, *id));
     let reached = coordinators.map(|from| params.owners(key).filter(|to| works(from, *to)).count());
     reached.max().unwrap_or_default() as u16

@@ -3,7 +3,8 @@
 use super::*;
 use crate::quorum::ReadRepair;
 use crate::quorum::testimony::reachable;
-use common::steps::{named, obstacle};
+use common::logs::talk;
+use common::steps::named;
 
 /// The line below the replicas, and the caption.
 type Conclusion = (Chip, String);
@@ -187,7 +188,7 @@ impl Reach {
         let n = params.replicas;
         // The clients come after the nodes. One runs if nothing keeps it from talking to itself.
         let clients = cluster.ids().skip(params.nodes.into());
-        let running = clients.filter(|id| obstacle(cluster, *id, *id).is_none());
+        let running = clients.filter(|id| talk(cluster, *id, *id));
         let worst = running.map(|id| (reachable(params, cluster, id, key), id)).min();
         let (replicas, client) = worst.unwrap_or((n, NodeId(0)));
 
@@ -208,7 +209,7 @@ impl Reach {
         if can_read && can_write {
             return None;
         }
-        let is_reachable = |id| obstacle(cluster, self.client, id).is_none();
+        let is_reachable = |id| talk(cluster, self.client, id);
         if params.quorums == Quorums::Sloppy && params.ring(key).any(is_reachable) {
             let caption = format!("{}, so other nodes have to stand in", self.in_words);
             return Some((marked("sloppy quorum: others stand in", Hue::Trying), caption));

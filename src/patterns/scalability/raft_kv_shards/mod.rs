@@ -10,10 +10,10 @@ mod view;
 
 pub use protocol::{Config, Disk, Group, Kind, Message, Node, Shard, Timer};
 
-use common::client::parse_call;
+use common::client::{numbered, parse_call};
 use common::quorum::NodeSet;
 use common::replicated::Role as ServerRole;
-use kernel::history::{Call, Key};
+use kernel::history::Call;
 use pattern::prelude::*;
 use properties::Audit;
 use protocol::{client, controller, key};
@@ -154,18 +154,17 @@ impl Pattern for RaftKvShards {
     }
 
     fn parse_input(&self, text: &str) -> Result<Input, String> {
-        let shard = |name: Key| {
-            let (first, last) = (key(0), key(self.shards - 1));
-            let shard = (0..self.shards).find(|shard| key(*shard) == name);
-            shard.ok_or_else(|| format!("There is no shard “{name}”; there are {first} to {last}"))
-        };
+        let spelled = |shard| key(shard).to_string();
+        let shard = |name: &str| numbered("shard", name, self.shards, &spelled);
         match (parse_call(text), text.split(' ').collect::<Vec<_>>().as_slice()) {
-            (Some(Call::Append(name, value)), _) => Ok(Input::Append(shard(name)?, value)),
-            (Some(Call::Read(name)), _) => Ok(Input::Get(shard(name)?)),
+            (Some(Call::Append(name, value)), _) => {
+                Ok(Input::Append(shard(&name.to_string())?, value))
+            }
+            (Some(Call::Read(name)), _) => Ok(Input::Get(shard(&name.to_string())?)),
             (None, ["move", name, "to", target]) if name.len() == 1 => {
                 let group = (0..self.groups).find(|group| group_name(*group) == *target);
                 let group = group.ok_or_else(|| Input::unknown(text))?;
-                Ok(Input::Move(shard(Key(name.as_bytes()[0]))?, group))
+                Ok(Input::Move(shard(name)?, group))
             }
             _ => Err(Input::unknown(text)),
         }

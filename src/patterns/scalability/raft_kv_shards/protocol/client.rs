@@ -33,7 +33,7 @@ impl Operation {
     }
 }
 
-#[derive(Clone, Debug, Hash)]
+#[derive(Clone, Debug, Default, Hash)]
 pub struct Client {
     /// The queued operations, and the one in flight with its id in the history.
     pub(crate) requests: Requests<Operation, (Operation, OpId)>,
@@ -46,13 +46,7 @@ pub struct Client {
 impl Client {
     pub(super) fn boot(cx: &mut Context) -> Client {
         cx.set_staggered(Timer::Workload, cx.params().every);
-        let config = Config::first(cx.params());
-        Client {
-            requests: Requests::default(),
-            config,
-            contacts: Contacts::default(),
-            last_read: None,
-        }
+        Client { config: Config::first(cx.params()), ..Client::default() }
     }
 
     /// Picks a random shard. Every third request reads, and the others append a value that is unique.

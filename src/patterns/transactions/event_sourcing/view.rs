@@ -8,7 +8,7 @@ use pattern::prelude::*;
 
 pub(super) fn state(node: &Node) -> u8 {
     match node {
-        Node::Service(service) => service.state as u8,
+        Node::Service(service) => service.state() as u8,
         Node::Store => Storing::Up as u8,
     }
 }

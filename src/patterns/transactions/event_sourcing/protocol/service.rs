@@ -24,9 +24,8 @@ states! {
     }
 }
 
-#[derive(Clone, Debug, Hash)]
+#[derive(Clone, Debug, Default, Hash)]
 pub struct Service {
-    pub(crate) state: State,
     pub(crate) requests: Requests<Order, Running>,
     /// The account whose state was computed last.
     pub(crate) last: Option<(Key, Account)>,
@@ -60,11 +59,14 @@ impl Service {
         // A restart does not undo a deployment.
         cx.disk.release = cx.disk.release.max(cx.params().release);
         cx.set_staggered(Timer::Workload, cx.params().every);
-        Service {
-            state: State::Idle,
-            requests: Requests::default(),
-            last: None,
-            ended: Unhashed(None),
+        Service::default()
+    }
+
+    pub(crate) fn state(&self) -> State {
+        match self.requests.waiting() {
+            None => State::Idle,
+            Some(Running { change: None, .. }) => State::Loading,
+            Some(_) => State::Appending,
         }
     }
 
@@ -104,15 +106,13 @@ impl Service {
     }
 
     /// Sends Append if the command is decided, and Load otherwise. The timer repeats this until the store responds.
-    pub(super) fn send_request(&mut self, cx: &mut Context) {
+    pub(super) fn send_request(&self, cx: &mut Context) {
         let Some(&Running { order, request, change, .. }) = self.requests.waiting() else {
             return cx.bug("no request is in flight");
         };
         let message = if let Some(change) = change {
-            self.state = State::Appending;
             Message::Append(request, order.account, change)
         } else {
-            self.state = State::Loading;
             let until = if let Command::Balance(until) = order.command { until } else { None };
             Message::Load(
                 request,
@@ -199,7 +199,6 @@ impl Service {
             }
             cx.complete(command.op.0, outcome);
         }
-        self.state = State::Idle;
         cx.cancel_timer(Timer::Request);
         self.start_next(cx);
     }

@@ -16,14 +16,8 @@ pub(super) fn give(
 ) {
     // The history names a command by its account, which is the event's stream, and its amount.
     let log = collect(evidence.cluster.disk(params.store()).events.after(0).map(|recorded| {
-        let amount = match recorded.event.change.event {
-            Event::AccountCreated => 0,
-            Event::MoneyDeposited(amount)
-            | Event::MoneyWithdrawn(amount)
-            | Event::FeeCharged(amount) => amount,
-            Event::BalanceChanged(change) => change.unsigned_abs(),
-        };
-        (recorded.stream, amount)
+        let event = recorded.event.change.event;
+        (recorded.stream, event.change().unsigned_abs() as u32)
     }));
 
     testimony.count("command", Rule::LostItems(Some(log.clone())), &["durable"]);

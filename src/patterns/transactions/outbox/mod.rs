@@ -10,7 +10,6 @@ mod view;
 
 pub use protocol::{Disk, Node, Timer};
 pub use protocol::{broker, client, consumer, database, event, message, relay, service};
-pub use view::{listed, rows_listed};
 
 use event::Order;
 use message::{Kind, Message};

@@ -50,30 +50,17 @@ pub(super) fn node(params: &Outbox, node: &Node, disk: &Disk) -> NodeView {
 /// A disk does not know its role, so the part that was used is shown.
 pub(super) fn disk(params: &Outbox, disk: &Disk) -> NodeView {
     let mut view = NodeView::default();
-    if !disk.tables.are_unused() {
-        show_tables(params, &disk.tables, &mut view);
-    } else if !disk.topic.is_unused() {
-        show_topic(&disk.topic, &mut view);
-    } else if !disk.inbox.effects.is_empty() {
-        show_inbox(&disk.inbox, &mut view);
+    let Disk { tables, topic, inbox, serial, .. } = disk;
+    if !tables.transactions.is_empty() || !tables.changes.is_empty() {
+        show_tables(params, tables, &mut view);
+    } else if !topic.events.is_empty() || !topic.half_messages.is_empty() {
+        show_topic(topic, &mut view);
+    } else if !inbox.effects.is_empty() {
+        show_inbox(inbox, &mut view);
     } else {
-        view.field("last number", disk.serial);
+        view.field("last number", serial);
     }
     view
-}
-
-impl Tables {
-    /// Whether it has never stored anything.
-    pub fn are_unused(&self) -> bool {
-        self.transactions.is_empty() && self.changes.is_empty()
-    }
-}
-
-impl Topic {
-    /// Whether it stores nothing.
-    pub fn is_unused(&self) -> bool {
-        self.events.is_empty() && self.half_messages.is_empty()
-    }
 }
 
 /// A message has one field, whose value is also its label.
@@ -196,13 +183,13 @@ fn show_inbox(inbox: &Inbox, view: &mut NodeView) {
 }
 
 /// A list of events: `7 placed, 7 paid`.
-pub fn listed(events: &[Event]) -> String {
+fn listed(events: &[Event]) -> String {
     let words = join(events.iter().map(|event| event.change), ", ");
     if words.is_empty() { "none".into() } else { words }
 }
 
 /// The events of rows, or of half messages.
-pub fn rows_listed(rows: std::slice::Iter<Row>) -> String {
+fn rows_listed(rows: std::slice::Iter<Row>) -> String {
     listed(&collect(rows.map(|(_, event)| *event)))
 }
 

@@ -18,11 +18,6 @@ pub enum Step {
 
 impl Step {
     pub const ALL: [Step; 3] = [Step::Placed, Step::Paid, Step::Shipped];
-
-    /// Its place in the sequence, from 1.
-    pub fn number(self) -> u8 {
-        self as u8 + 1
-    }
 }
 
 /// A step of an order. It can happen only once, so it is the idempotency key of its command and of its event.

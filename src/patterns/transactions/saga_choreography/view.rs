@@ -1,6 +1,6 @@
 //! What cards and the inspector show, and the words of the two models. The protocol is the same for both.
 
-use super::client::{self, Client};
+use super::client;
 use super::service::{self, Effect, Task};
 use super::{Disk, Event, Id, Message, Model, Node, SagaChoreography, What};
 use pattern::prelude::*;
@@ -10,8 +10,13 @@ const LISTED: usize = 3;
 
 pub(super) fn state(node: &Node) -> u8 {
     match node {
-        Node::Client(client) => client.state() as u8,
-        Node::Service(service) => service.state() as u8,
+        Node::Client(client) if client.sagas.is_idle() => client::State::Idle as u8,
+        Node::Client(_) => client::State::Waiting as u8,
+        Node::Service(service) => match service.jobs.waiting().map(|job| job.task) {
+            None => service::State::Idle as u8,
+            Some(Task::Compensate) => service::State::Undoing as u8,
+            Some(Task::Execute | Task::Track(_)) => service::State::Working as u8,
+        },
         Node::Bus(state) => *state as u8,
     }
 }
@@ -20,11 +25,13 @@ pub(super) fn node(params: &SagaChoreography, node: &Node, disk: &Disk) -> NodeV
     let mut view = NodeView::default();
     match node {
         Node::Client(client) => {
-            client.show(&mut view);
-            common::fact!(view, if view.badges.is_empty(), disk.serial => "saga");
+            match client.sagas.waiting() {
+                Some((saga, _)) => common::fact!(view, "waits for S{saga}"),
+                None => common::fact!(view, disk.serial => "saga"),
+            }
             view.field("sagas begun", disk.serial);
         }
-        Node::Service(service) => service.show(params, disk, &mut view),
+        Node::Service(service) => show_service(params, service, disk, &mut view),
         Node::Bus(_) => show_bus(params, disk, &mut view),
     }
     common::facts::or(view, "no saga yet")
@@ -62,53 +69,36 @@ fn show_bus(params: &SagaChoreography, disk: &Disk, view: &mut NodeView) {
     view.list("events", queue.cells.iter().map(|cell| &cell.full));
 }
 
-impl Client {
-    pub fn state(&self) -> client::State {
-        if self.sagas.is_idle() { client::State::Idle } else { client::State::Waiting }
-    }
-
-    pub fn show(&self, view: &mut NodeView) {
-        if let Some((saga, _)) = self.sagas.waiting() {
-            common::fact!(view, "waits for S{saga}");
-        }
-    }
-}
-
-impl service::Service {
-    pub fn state(&self) -> service::State {
-        match self.jobs.waiting().map(|job| job.task) {
-            None => service::State::Idle,
-            Some(Task::Compensate) => service::State::Undoing,
-            Some(Task::Execute | Task::Track(_)) => service::State::Working,
-        }
-    }
-
-    pub fn show(&self, params: &SagaChoreography, disk: &Disk, view: &mut NodeView) {
-        let describe = |(id, effect): &(Id, Effect)| {
-            let what = match effect {
-                Effect { done: times @ 2.., .. } => return format!("{id} {times} times"),
-                effect if effect.is_visible() => What::Done,
-                Effect { refused: true, .. } => What::Refused,
-                _ => What::Undone,
-            };
-            format!("{id} {}", params.words(self.step).results[what as usize])
+fn show_service(
+    params: &SagaChoreography,
+    service: &service::Service,
+    disk: &Disk,
+    view: &mut NodeView,
+) {
+    let describe = |(id, effect): &(Id, Effect)| {
+        let what = match effect {
+            Effect { done: times @ 2.., .. } => return format!("{id} {times} times"),
+            effect if effect.is_visible() => What::Done,
+            Effect { refused: true, .. } => What::Refused,
+            _ => What::Undone,
         };
+        format!("{id} {}", params.words(service.step).results[what as usize])
+    };
 
-        if let Some(job) = self.jobs.waiting() {
-            common::fact!(view, "works on {}", job.id);
-        }
-        common::fact!(view, if self.refuses, "will reject");
-        if let Some(latest) = disk.effects.iter().next_back() {
-            common::fact!(view, "{}", describe(latest));
-        }
-
-        view.list("sagas", disk.effects.iter().rev().take(LISTED).map(describe));
-        if self.step == 0 {
-            let known = |(id, steps): &(Id, u8)| format!("{id}: {}", params.step_names(*steps));
-            view.list("known steps", disk.heard.iter().rev().take(LISTED).map(known));
-        }
-        view.list("outbox", disk.outbox.iter().map(|event| params.event_name(*event)));
+    if let Some(job) = service.jobs.waiting() {
+        common::fact!(view, "works on {}", job.id);
     }
+    common::fact!(view, if service.refuses, "will reject");
+    if let Some(latest) = disk.effects.iter().next_back() {
+        common::fact!(view, "{}", describe(latest));
+    }
+
+    view.list("sagas", disk.effects.iter().rev().take(LISTED).map(describe));
+    if service.step == 0 {
+        let known = |(id, steps): &(Id, u8)| format!("{id}: {}", params.step_names(*steps));
+        view.list("known steps", disk.heard.iter().rev().take(LISTED).map(known));
+    }
+    view.list("outbox", disk.outbox.iter().map(|event| params.event_name(*event)));
 }
 
 /// `S7`, or `S7/2` for the second attempt.
@@ -123,7 +113,11 @@ impl std::fmt::Display for Id {
 
 impl SagaChoreography {
     pub(super) fn words(&self, step: u16) -> &'static Service {
-        &self.model.all_services()[usize::from(step)]
+        let services = match self.model {
+            Model::Trip => &TRIP,
+            Model::Order => &ORDER,
+        };
+        &services[usize::from(step)]
     }
 
     /// `flight, hotel`, for a set that has one bit for each step.
@@ -136,16 +130,6 @@ impl SagaChoreography {
     /// `S7 HotelBooked`.
     pub(super) fn event_name(&self, event: Event) -> String {
         format!("{} {}", event.id, self.words(event.step).events[event.what as usize])
-    }
-}
-
-impl Model {
-    /// The services, in the order of their steps. A saga has the first ones.
-    fn all_services(self) -> &'static [Service; 6] {
-        match self {
-            Model::Trip => &TRIP,
-            Model::Order => &ORDER,
-        }
     }
 }
 
@@ -163,6 +147,7 @@ pub struct Service {
 
 const BOOKING: [&str; 3] = ["booked", "rejected", "released"];
 
+// The services, in the order of their steps. A saga has the first ones.
 const TRIP: [Service; 6] = [
     Service {
         name: "flight",

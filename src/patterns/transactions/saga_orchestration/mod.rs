@@ -9,10 +9,10 @@ mod testimony;
 mod view;
 
 pub use protocol::{Disk, Kind, Message, Node, Saga, Timer, client, orchestrator, service};
-pub use view::{Service, in_words, show_effects, show_log};
 
 use pattern::prelude::*;
 use properties::Audit;
+use view::in_words;
 
 type Context<'a, 'w> = pattern::context::Context<'a, 'w, SagaOrchestration>;
 type Cluster<'a> = pattern::declare::Cluster<'a, SagaOrchestration>;
@@ -207,9 +207,9 @@ impl Pattern for SagaOrchestration {
         };
         for (key, step) in [("failing_step", self.failing_step), ("pivot", self.pivot)] {
             if step > length.into() {
-                let steps = if length == 1 { "step" } else { "steps" };
+                let steps = kernel::prose::count(length, "step");
                 return Err(format!(
-                    "{key}={step} does not exist: with {setting} a saga has {length} {steps}"
+                    "{key}={step} does not exist: with {setting} a saga has {steps}"
                 ));
             }
         }
@@ -243,7 +243,8 @@ impl SagaOrchestration {
     /// The number of steps in a saga.
     fn length(&self) -> u8 {
         match self.services {
-            0 => self.model.services().len() as u8,
+            0 if self.model == Model::Trip => 3,
+            0 => 4,
             services => services as u8,
         }
     }

@@ -36,8 +36,11 @@ pub(super) fn node(params: &SagaOrchestration, node: &Node, disk: &Disk) -> Node
         Node::Client(client) => show_client(client, disk, &mut view),
     }
     let mut view = common::facts::or(view, "knows no saga");
-    if params.has_outages() {
-        show_completed(node, &mut view);
+    if params.has_outages()
+        && let Node::Orchestrator(Orchestrator { ended, .. }) = node
+    {
+        let completed = ended.iter().filter(|(_, completed)| *completed).count();
+        view.field("sagas completed", format_args!("{completed} of {}", ended.len()));
     }
     view
 }
@@ -110,15 +113,8 @@ fn show_orchestrator(
     }
 }
 
-fn show_completed(node: &Node, view: &mut NodeView) {
-    if let Node::Orchestrator(Orchestrator { ended, .. }) = node {
-        let completed = ended.iter().filter(|(_, completed)| *completed).count();
-        view.field("sagas completed", format_args!("{completed} of {}", ended.len()));
-    }
-}
-
 /// Shows the newest records of the saga log.
-pub fn show_log(disk: &Disk, view: &mut NodeView) {
+fn show_log(disk: &Disk, view: &mut NodeView) {
     let newest = &disk.log[disk.log.len().saturating_sub(LISTED)..];
     let records = newest.iter().map(|record| match *record {
         Record::Begin(saga, ..) => format!("begin {saga}"),
@@ -154,7 +150,7 @@ fn show_service(
 }
 
 /// Shows what a service has done in its latest sagas. On its card, a step that ran twice takes precedence.
-pub fn show_effects(disk: &Disk, view: &mut NodeView) {
+fn show_effects(disk: &Disk, view: &mut NodeView) {
     let describe = |(saga, effect): &(Saga, Effect)| match effect {
         _ if effect.is_visible() => format!("{saga} done"),
         Effect { done: 1.., .. } => format!("{saga} undone"),
@@ -189,32 +185,23 @@ impl std::fmt::Display for Saga {
 
 /// `flight, hotel`, for a set that has one bit for each step.
 pub fn in_words(params: &SagaOrchestration, steps: u8) -> String {
-    let services = params.model.all_services().iter().enumerate();
-    let names = services.filter(|(step, _)| steps & (1 << step) != 0).map(|(_, words)| words.word);
+    let members = (0..params.length()).filter(|step| steps & (1 << step) != 0);
+    let names = members.map(|step| params.words(step).word);
     if steps == 0 { "nothing".into() } else { join(names, ", ") }
 }
 
 impl SagaOrchestration {
     pub(super) fn words(&self, step: u8) -> &'static Service {
-        &self.model.all_services()[usize::from(step)]
+        let services = match self.model {
+            Model::Trip => TRIP,
+            Model::Order => ORDER,
+            Model::StockFirst => STOCK_FIRST,
+        };
+        &services[usize::from(step)]
     }
 }
 
 impl Model {
-    /// The services that a saga has by default, in the order of the steps.
-    pub fn services(self) -> &'static [Service] {
-        &self.all_services()[..if self == Model::Trip { 3 } else { 4 }]
-    }
-
-    /// The services of the longest saga.
-    fn all_services(self) -> &'static [Service] {
-        match self {
-            Model::Trip => TRIP,
-            Model::Order => ORDER,
-            Model::StockFirst => STOCK_FIRST,
-        }
-    }
-
     /// The set that clients' sagas are added to in the history.
     pub fn key(self) -> u8 {
         match self {

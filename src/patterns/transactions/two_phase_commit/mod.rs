@@ -10,7 +10,6 @@ mod view;
 
 pub use protocol::{Decision, Disk, Node, Timer};
 pub use protocol::{client, coordinator, message, participant, sets, wal};
-pub use view::{draw_log, show_log};
 
 use common::transaction::Tid;
 use message::{Kind, Message};

@@ -21,25 +21,17 @@ const RECORDS_DRAWN: usize = 8;
 /// The node's state in the diagram of its role. Of several open transactions, an undecided or blocked one counts.
 pub(super) fn state(node: &Node) -> u8 {
     match node {
-        Node::Coordinator(coordinator) => {
-            if coordinator.open.is_empty() {
-                coordinator::State::Idle as u8
-            } else if coordinator.undecided().next().is_some() {
-                coordinator::State::Collecting as u8
-            } else {
-                coordinator::State::Committing as u8
-            }
+        Node::Coordinator(own) if own.open.is_empty() => coordinator::State::Idle as u8,
+        Node::Coordinator(own) if own.undecided().next().is_some() => {
+            coordinator::State::Collecting as u8
         }
-        Node::Participant(participant) => {
-            if participant.open.is_empty() {
-                participant::State::Idle as u8
-            } else if participant.open.iter().any(|(_, job)| job.is_blocked()) {
-                participant::State::Blocked as u8
-            } else {
-                // If a transaction waits for a lock, a prepared one is ahead of it.
-                participant::State::Prepared as u8
-            }
+        Node::Coordinator(_) => coordinator::State::Committing as u8,
+        Node::Participant(own) if own.open.is_empty() => participant::State::Idle as u8,
+        Node::Participant(own) if own.open.iter().any(|(_, job)| job.is_blocked()) => {
+            participant::State::Blocked as u8
         }
+        // If a transaction waits for a lock, a prepared one is ahead of it.
+        Node::Participant(_) => participant::State::Prepared as u8,
         Node::Client(client) if client.requests.is_idle() => client::State::Idle as u8,
         Node::Client(_) => client::State::Waiting as u8,
     }
@@ -152,7 +144,7 @@ pub(super) fn disk(_: &TwoPhaseCommit, disk: &Disk) -> NodeView {
 }
 
 /// Shows the newest records as text: those on disk, and those in memory.
-pub fn show_log(forced: &[Record], unforced: &[Record], view: &mut NodeView) {
+fn show_log(forced: &[Record], unforced: &[Record], view: &mut NodeView) {
     for (name, records) in [("log", forced), ("not forced", unforced)] {
         let newest = &records[records.len().saturating_sub(RECORDS_LISTED)..];
         let text = join(newest.iter().map(Record::label), ", ");
@@ -161,7 +153,7 @@ pub fn show_log(forced: &[Record], unforced: &[Record], view: &mut NodeView) {
 }
 
 /// Draws the newest records as cells. Those on disk are drawn as committed, and the transaction stands in for a term.
-pub fn draw_log(forced: &[Record], unforced: &[Record], view: &mut NodeView) {
+fn draw_log(forced: &[Record], unforced: &[Record], view: &mut NodeView) {
     let first = (forced.len() + unforced.len()).saturating_sub(RECORDS_DRAWN);
     let cells = forced.iter().chain(unforced).enumerate().skip(first).map(|(position, record)| {
         let is_forced = position < forced.len();

@@ -296,8 +296,7 @@ impl Incident {
         let result =
             Chip::new(format!("{title} ({code})|{title}|{code}"), Hue::Violation, Fill::Solid);
         let arrows = distinct(anomaly.edges.iter().map(|edge| arrow(edge, Hue::Violation)));
-        let (first, rest) = title.split_at(1);
-        let caption = format!("{}{rest}: {}", first.to_ascii_uppercase(), explain(anomaly));
+        let caption = format!("{}: {}", kernel::prose::capital(title), explain(anomaly));
         Incident::new(at, arrows, result, caption)
     }
 

@@ -37,7 +37,7 @@ pub(super) fn node(params: &Idempotency, node: &Node, disk: &Disk) -> NodeView {
 /// A disk does not know its role, so the part that was used is shown.
 pub(super) fn disk(_: &Idempotency, disk: &Disk) -> NodeView {
     let mut view = NodeView::default();
-    if disk.books.are_unused() {
+    if disk.books.ledger.is_empty() && disk.books.keys.is_empty() {
         view.field("last request number", disk.serial);
     } else {
         show_books(&disk.books, &mut view);

@@ -247,9 +247,4 @@ impl Books {
         let record = self.keys.get(&payment);
         record.map_or(0, |record| record.generation + u16::from(record.has_expired(params, now)))
     }
-
-    /// Whether the store has never stored anything.
-    pub fn are_unused(&self) -> bool {
-        self.ledger.is_empty() && self.keys.is_empty()
-    }
 }

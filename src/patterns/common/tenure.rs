@@ -4,7 +4,6 @@
 //! Each node has a lane, and a bar has the colour of the client that holds the lock. A band across all lanes marks
 //! where two clients believe they hold it. The free functions write titles and captions.
 
-use super::quorum::majority;
 use kernel::vec_map::VecMap;
 use pattern::figure::timeline::{Lane, Timeline};
 use pattern::figure::{Chip, Content, Fill, Hue};
@@ -130,47 +129,6 @@ pub fn title<P: Pattern>(cluster: &Cluster<P>, servers: u16, title: &str) -> Str
         up if up < servers.into() => format!("{title} ({up} of {servers} servers up)|{title}"),
         _ => title.into(),
     }
-}
-
-/// The caption if a fault hinders a lock service that is replicated on the first `servers` nodes, or its clients.
-/// `session` is the pattern's word for what the lock's `owner` has to renew.
-pub fn quorum_trouble<P: Pattern>(
-    cluster: &Cluster<P>,
-    servers: u16,
-    owner: Option<NodeId>,
-    session: &str,
-) -> Option<String> {
-    let server_ids = || (0..servers).map(NodeId);
-    let has_quorum = |server: &NodeId| {
-        let reached = server_ids().filter(|peer| silence(cluster, *peer, *server).is_none());
-        cluster.node(*server).is_some() && reached.count() >= majority(servers).into()
-    };
-    let serving = collect(server_ids().filter(has_quorum));
-    if serving.is_empty() {
-        return Some(format!(
-            "The servers have no majority, so no {session} is renewed and nobody can take over"
-        ));
-    }
-
-    // A node is silent even to itself if it is down or paused.
-    let why_stopped = |id| silence(cluster, id, id);
-    if let Some(owner) = owner
-        && let Some(why) = why_stopped(owner)
-    {
-        let name = cluster.name(owner);
-        return Some(format!("{name} {why}, and nobody can take over until its {session} expires"));
-    }
-
-    let clients = cluster.ids().skip(servers.into()).filter(|id| why_stopped(*id).is_none());
-    let is_cut =
-        |client: &NodeId| serving.iter().all(|id| silence(cluster, *client, *id).is_some());
-    let cut = owner.into_iter().chain(clients).find(is_cut)?;
-    let result = if owner == Some(cut) {
-        format!("its {session} will expire")
-    } else {
-        "it cannot become the leader".into()
-    };
-    Some(format!("{} is cut off from the majority of the servers, so {result}", cluster.name(cut)))
 }
 
 /// Who holds a lock that expires, as a sentence. `owner` has it according to its server, and `what` names it.

@@ -4,8 +4,9 @@
 
 use common::allowance::is_stopped;
 use common::queue::Queue;
+use common::quorum::majority;
 use common::steps::stopped;
-use common::tenure::{quorum_trouble, silence};
+use common::tenure::silence;
 use kernel::ids::{NodeId, RecordId};
 use kernel::vec_map::VecMap;
 use kernel::verdicts::Verdict;
@@ -170,35 +171,47 @@ pub(crate) fn serves_those_it_hears<P: Pattern>(
     heard().next().is_some() && heard().all(|client| cluster.are_connected(server, client))
 }
 
-/// The caption of a figure if a fault hinders a lock service or its clients. Like [`quorum_trouble`], but a single
-/// server is named. `owner` has the lock, and `session` is the pattern's word for what it has to renew.
+/// The caption of a figure if a fault hinders a lock service on the first `servers` nodes, or its clients. `owner` has
+/// the lock, and `session` is the pattern's word for what it has to renew.
 pub(crate) fn service_trouble<P: Pattern>(
     cluster: &Cluster<P>,
     servers: u16,
     owner: Option<NodeId>,
     session: &str,
 ) -> Option<String> {
-    let server = NodeId(0);
-    if servers == 1
-        && let Some(state) = stopped(cluster, server)
-    {
-        let name = cluster.name(server);
-        return Some(format!(
-            "{name} {state}, so no {session} is renewed and nobody can take over"
-        ));
-    }
-    if servers > 1 || owner.is_some_and(|id| stopped(cluster, id).is_some()) {
-        return quorum_trouble(cluster, servers, owner, session);
+    let server_ids = || (0..servers).map(NodeId);
+    let has_quorum = |server: &NodeId| {
+        let reached = server_ids().filter(|peer| silence(cluster, *peer, *server).is_none());
+        cluster.node(*server).is_some() && reached.count() >= majority(servers).into()
+    };
+    let serving: Vec<NodeId> = server_ids().filter(has_quorum).collect();
+    let first = cluster.name(NodeId(0));
+    if serving.is_empty() {
+        let outage = match stopped(cluster, NodeId(0)) {
+            Some(state) if servers == 1 => format!("{first} {state}"),
+            _ => "The servers have no majority".into(),
+        };
+        return Some(format!("{outage}, so no {session} is renewed and nobody can take over"));
     }
 
-    let running = cluster.ids().skip(1).filter(|id| stopped(cluster, *id).is_none());
-    let mut clients = owner.into_iter().chain(running);
-    let (cut, reason) = clients.find_map(|id| Some((id, silence(cluster, id, server)?)))?;
-    let name = cluster.name(cut);
-    Some(match owner == Some(cut) {
-        true => format!("{name} {reason}, so its {session} will expire"),
-        false => format!("{name} {reason}, so it cannot become the leader"),
-    })
+    if let Some(owner) = owner
+        && let Some(why) = stopped(cluster, owner)
+    {
+        let name = cluster.name(owner);
+        return Some(format!("{name} {why}, and nobody can take over until its {session} expires"));
+    }
+
+    let clients = cluster.ids().skip(servers.into()).filter(|id| !is_stopped(cluster, *id));
+    let is_cut =
+        |client: &NodeId| serving.iter().all(|id| silence(cluster, *client, *id).is_some());
+    let cut = owner.into_iter().chain(clients).find(is_cut)?;
+    let service = if servers == 1 { first } else { "the majority of the servers" };
+    let result = if owner == Some(cut) {
+        format!("its {session} will expire")
+    } else {
+        "it cannot become the leader".into()
+    };
+    Some(format!("{} is cut off from {service}, so {result}", cluster.name(cut)))
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@
 //! Each node has a lane, and a bar has the colour of the client that holds the lock. A band across all lanes marks
 //! where two clients believe they hold it. The free functions write titles and captions.
 
+use super::steps::stopped;
 use kernel::vec_map::VecMap;
 use pattern::figure::timeline::{Lane, Timeline};
 use pattern::figure::{Chip, Content, Fill, Hue};
@@ -114,13 +115,7 @@ impl Tenures {
 pub fn silence<P: Pattern>(cluster: &Cluster<P>, client: NodeId, server: NodeId) -> Option<String> {
     let is_cut = cluster.is_cut(client, server) || cluster.is_cut(server, client);
     let cut = || is_cut.then(|| format!("is cut off from {}", cluster.name(server)));
-    super::steps::stopped(cluster, client).map(String::from).or_else(cut)
-}
-
-/// What the only server of a lock cannot do, if it is down or paused.
-pub fn outage<P: Pattern>(cluster: &Cluster<P>, server: NodeId) -> Option<String> {
-    let state = silence(cluster, server, server)?;
-    Some(format!("{} {state}, so nothing is granted, renewed or released", cluster.name(server)))
+    stopped(cluster, client).map(String::from).or_else(cut)
 }
 
 /// The title of a panel, and how many of the first `servers` nodes are up unless all are.
@@ -138,11 +133,12 @@ pub fn sentence<P: Pattern>(
     (server, owner): (NodeId, Option<NodeId>),
     what: &str,
 ) -> String {
+    let server_name = cluster.name(server);
     // Two holders are a violation, which matters more than an outage.
     if tenures.holders.len() < 2
-        && let Some(outage) = outage(cluster, server)
+        && let Some(state) = stopped(cluster, server)
     {
-        return outage;
+        return format!("{server_name} {state}, so nothing is granted, renewed or released");
     }
     if let Some(zombie) = tenures.zombie(owner) {
         let name = cluster.name(zombie);
@@ -156,7 +152,6 @@ pub fn sentence<P: Pattern>(
 
     // The search runs backwards to find a client first: clients come after servers and storages.
     let cut = cluster.ids().rfind(|id| cluster.node(*id).is_some() && cluster.is_cut(*id, server));
-    let server_name = cluster.name(server);
     let Some(owner) = owner else {
         return match cut {
             Some(cut) => {

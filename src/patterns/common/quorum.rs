@@ -29,6 +29,11 @@ impl NodeSet {
         self.0 |= bit(node);
     }
 
+    /// Removes a node.
+    pub fn remove(&mut self, node: NodeId) {
+        self.0 &= !bit(node);
+    }
+
     /// Whether the node is one of them.
     pub fn contains(self, node: NodeId) -> bool {
         self.0 & bit(node) != 0

@@ -44,7 +44,7 @@ impl Leaderships {
 
     fn see(&mut self, node: NodeId, replica: Replica) {
         if replica.part != Part::Leader {
-            self.leading = self.leading.without(NodeSet::of(node));
+            self.leading.remove(node);
         } else if !self.leading.contains(node) {
             self.leading.insert(node);
             let predecessors = self.latest.back().map_or(0, |last| last.predecessors + 1);

@@ -111,7 +111,7 @@ impl Illustrator<Kraft> for MetadataLogs {
         for (_, entry) in self.logs.committed().filter(|(index, _)| *index > old_commit) {
             match entry.record {
                 Record::Fence(broker) => self.fenced.insert(broker),
-                Record::Unfence(broker) => self.fenced = self.fenced.without(NodeSet::of(broker)),
+                Record::Unfence(broker) => self.fenced.remove(broker),
                 Record::LeaderChange | Record::Register(..) => {}
             }
         }

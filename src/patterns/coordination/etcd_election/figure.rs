@@ -82,7 +82,7 @@ impl Election {
         let Some((_, Message::Answer(lease, answer))) = step.received() else { return };
         let own = candidate(cluster, step.node).map(|candidate| candidate.connection.session);
         match answer {
-            Answer::Opened => self.expired = self.expired.without(NodeSet::of(step.node)),
+            Answer::Opened => self.expired.remove(step.node),
             Answer::Expired if Some(*lease) == own => self.expired.insert(step.node),
             _ => {}
         }

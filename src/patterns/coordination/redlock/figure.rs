@@ -70,7 +70,7 @@ impl Keys {
         let client = step.node;
         let here = (client, cluster.now);
         let was_acquiring = self.acquiring.contains(client);
-        self.acquiring = self.acquiring.without(NodeSet::of(client));
+        self.acquiring.remove(client);
         match stage(cluster, client) {
             Some(Stage::Acquiring(..)) => self.acquiring.insert(client),
             // If the attempt fails when a master agrees, it had its majority, but no validity time was left.

@@ -95,7 +95,7 @@ impl Versions {
             if !is_pinned && stored.value == value {
                 stored.nodes.insert(id);
             } else if !is_pinned {
-                stored.nodes = stored.nodes.without(NodeSet::of(id));
+                stored.nodes.remove(id);
             }
         }
         if version > latest {
@@ -105,7 +105,7 @@ impl Versions {
     }
 
     fn observe_role(&mut self, params: &SplitBrain, cluster: &Cluster, id: NodeId) {
-        self.primaries = self.primaries.without(NodeSet::of(id));
+        self.primaries.remove(id);
         let chip = match state(cluster, id) {
             Some(State::Primary) => {
                 self.primaries.insert(id);

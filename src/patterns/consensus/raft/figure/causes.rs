@@ -132,7 +132,7 @@ impl Causes {
             remember(&mut self.elections, election);
             self.leaders.insert(id);
         } else if was_leader && !server.leads() {
-            self.leaders = self.leaders.without(NodeSet::of(id));
+            self.leaders.remove(id);
             // There is no outage to explain while another server leads.
             let cause =
                 if self.leaders.is_empty() { why_deposed(cluster, id, server) } else { None };
@@ -150,7 +150,7 @@ impl Causes {
             _ => None,
         };
         self.losses[id.index()] = loss.or(self.losses[id.index()]);
-        self.leaders = self.leaders.without(NodeSet::of(id));
+        self.leaders.remove(id);
     }
 }
 

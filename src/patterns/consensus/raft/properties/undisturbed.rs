@@ -82,7 +82,7 @@ impl Memory {
         if self.hears[id.index()] != hears {
             self.hears[id.index()] = hears;
             for campaign in &mut self.campaigns {
-                campaign.loyal = campaign.loyal.without(NodeSet::of(id));
+                campaign.loyal.remove(id);
             }
         }
     }

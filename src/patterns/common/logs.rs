@@ -7,7 +7,7 @@
 use std::collections::VecDeque;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
-use super::quorum::NodeSet;
+use super::quorum::{NodeSet, reached_by};
 use super::steps::{stopped, subject};
 use kernel::prose::list;
 use pattern::figure::grid::{Cell, Column, Grid, Row};
@@ -437,7 +437,7 @@ impl<C: Clone + PartialEq> Logs<C> {
 impl Server {
     /// The voters that it can talk to.
     fn reached<P: Pattern>(&self, cluster: &Cluster<P>) -> NodeSet {
-        self.state.voters.iter().filter(|voter| talk(cluster, self.id, *voter)).collect()
+        reached_by(cluster, self.id, self.state.voters)
     }
 
     fn has_quorum<P: Replicated>(&self, pattern: &P, cluster: &Cluster<P>) -> bool {

@@ -100,7 +100,7 @@ pub fn first(count: u16) -> NodeSet {
 }
 
 /// The servers that a node exchanges messages with, however slowly. A running server is among its own.
-fn reached_by<P: Pattern>(cluster: &Cluster<P>, node: NodeId, servers: NodeSet) -> NodeSet {
+pub fn reached_by<P: Pattern>(cluster: &Cluster<P>, node: NodeId, servers: NodeSet) -> NodeSet {
     servers.iter().filter(|server| talk(cluster, node, *server)).collect()
 }
 

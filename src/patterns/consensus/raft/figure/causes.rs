@@ -4,14 +4,14 @@
 //! The logs show the harm, but not who voted for whom, or how many copies an entry had when it was committed. So
 //! `observe` remembers the latest elections, commits and crashes, and the `why_` functions explain the harm by them.
 
-use super::{Cluster, Step, reached};
+use super::{Cluster, Step};
 use crate::raft::log::{Entry, Index, Term};
 use crate::raft::machine::Op;
 use crate::raft::properties::server;
 use crate::raft::server::{Role, Server};
 use crate::raft::{MAX_SERVERS, Raft, Reads, Switch};
 use common::logs::Logs;
-use common::quorum::{NodeSet, majority};
+use common::quorum::{NodeSet, majority, reached_by};
 use common::steps::named;
 use pattern::prelude::*;
 
@@ -302,12 +302,12 @@ impl Causes {
         let voters = server(cluster, leader)?.config.voters();
         let needed = majority(voters.len());
         // The loyal servers are those that still exchange messages with the leader.
-        let loyal = reached(cluster, leader, voters);
+        let loyal = reached_by(cluster, leader, voters);
         if self.leaders.len() > 1 || loyal.len() >= needed {
             return None;
         }
 
-        let can_win = |id| reached(cluster, id, voters).without(loyal).len() >= needed;
+        let can_win = |id| reached_by(cluster, id, voters).without(loyal).len() >= needed;
         let is_pre_candidate = |id| {
             server(cluster, id).is_some_and(|server| matches!(server.role, Role::PreCandidate(_)))
         };
@@ -316,7 +316,7 @@ impl Causes {
         }
 
         // The server to blame is a loyal one that is connected with a majority.
-        let hub = loyal.iter().find(|id| reached(cluster, *id, voters).len() >= needed)?;
+        let hub = loyal.iter().find(|id| reached_by(cluster, *id, voters).len() >= needed)?;
         let [hub, leader] = [hub, leader].map(|id| cluster.name(id));
         Some(format!(
             "{hub} still hears {leader}, so it denies the pre-votes that would replace it"
@@ -349,7 +349,7 @@ fn why_split_brain(cluster: &Cluster, first: &Election, second: &Election) -> St
 fn why_deposed(cluster: &Cluster, id: NodeId, deposed: &Server) -> Option<String> {
     let term = cluster.disk(id).term;
     let voters = deposed.config.voters();
-    let reached = reached(cluster, id, voters).len();
+    let reached = reached_by(cluster, id, voters).len();
     if reached < majority(voters.len()) {
         return None;
     }

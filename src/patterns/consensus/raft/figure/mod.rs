@@ -16,8 +16,8 @@ use super::server::Role;
 use super::{Cluster, Disk, Input, Raft};
 use crate::leaderships::Leaderships;
 use causes::Causes;
-use common::logs::{Logs, Part, Replica, Replicated, Words, leadership, talk};
-use common::quorum::NodeSet;
+use common::logs::{Logs, Part, Replica, Replicated, Words, leadership};
+use common::quorum::{NodeSet, reached_by};
 use disks::Disks;
 use kernel::history::Key;
 use pattern::figure::grid::{Cell, Grid};
@@ -166,7 +166,7 @@ fn mark_roles(grid: &mut Grid, params: &Raft, cluster: &Cluster) {
     for (id, row) in cluster.ids().zip(&mut grid.rows) {
         let Some(server) = server(cluster, id) else { continue };
         let voters = server.config.voters();
-        let reached = reached(cluster, id, voters);
+        let reached = reached_by(cluster, id, voters);
         match &server.role {
             Role::PreCandidate(_) => row.status = Some(("pre-vote".into(), Hue::Trying)),
             Role::Follower(_) if !voters.contains(id) => {
@@ -213,7 +213,7 @@ fn disruption(params: &Raft, cluster: &Cluster, commit: Index) -> Option<String>
     let candidate = candidates.max_by_key(|id| cluster.disk(*id).term)?;
     let Replica { term, voters, last, .. } = replica(candidate);
 
-    let reaches_all = reached(cluster, candidate, voters) == voters;
+    let reaches_all = reached_by(cluster, candidate, voters) == voters;
     let cannot_win = last < commit && params.up_to_date_check;
     let has_leader = params.servers().any(|id| replica(id).part == Part::Leader);
     if !reaches_all || !cannot_win || has_leader {
@@ -223,11 +223,6 @@ fn disruption(params: &Raft, cluster: &Cluster, commit: Index) -> Option<String>
     Some(format!(
         "{name} has forced an election for term {term}, but cannot win it: its log is behind"
     ))
-}
-
-/// The voters that a server can exchange messages with.
-fn reached(cluster: &Cluster, id: NodeId, voters: NodeSet) -> NodeSet {
-    voters.iter().filter(|other| talk(cluster, id, *other)).collect()
 }
 
 /// Describes Raft's logs to the grid that all replicated logs share.

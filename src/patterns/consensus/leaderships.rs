@@ -4,7 +4,7 @@
 
 use std::collections::VecDeque;
 
-use common::logs::{Part, Replica, Replicated};
+use common::logs::{Part, Replicated};
 use common::quorum::NodeSet;
 use pattern::figure::Hue;
 use pattern::figure::grid::Grid;
@@ -37,12 +37,10 @@ impl Leaderships {
         cluster: &Cluster<P>,
         node: NodeId,
     ) {
-        if node.0 < pattern.replicas() {
-            self.see(node, pattern.replica(cluster, node));
+        if node.0 >= pattern.replicas() {
+            return;
         }
-    }
-
-    fn see(&mut self, node: NodeId, replica: Replica) {
+        let replica = pattern.replica(cluster, node);
         if replica.part != Part::Leader {
             self.leading.remove(node);
         } else if !self.leading.contains(node) {

@@ -5,6 +5,7 @@
 
 use super::{Cluster, Command, Disk, Kind, MultiPaxos, Node, Proposal};
 use check::online::registers;
+use common::allowance::is_stopped;
 use common::checked::{Agreed, Difference};
 use common::quorum::{first, hubs};
 use pattern::loss::under_way;
@@ -171,10 +172,8 @@ fn why_no_response(params: &MultiPaxos, audit: &Audit, cluster: &Cluster) -> Opt
 fn disruptive_server(params: &MultiPaxos, cluster: &Cluster) -> Option<NodeId> {
     let servers = first(params.servers);
     let hubs = hubs(cluster, servers);
-    let suspects = servers.iter().filter(|id| {
-        let runs = cluster.node(*id).is_some() && !cluster.is_paused(*id);
-        runs && hubs.iter().any(|hub| cluster.carries(*id, hub))
-    });
+    let reaches_a_hub = |id| hubs.iter().any(|hub| cluster.carries(id, hub));
+    let suspects = servers.iter().filter(|id| !is_stopped(cluster, *id) && reaches_a_hub(*id));
     let partners = collect(hubs.iter().chain(running_clients(params, cluster)));
     let broken_links =
         |id: &NodeId| partners.iter().filter(|other| !cluster.are_connected(*id, **other)).count();

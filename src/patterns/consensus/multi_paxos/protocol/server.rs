@@ -236,8 +236,7 @@ impl Server {
 
         // Without the safeguard the leader decides alone, and the next leader's phase 1 can miss the command.
         let quorum = if cx.params().majorities { majority(cx.params().servers) } else { 1 };
-        while self.acceptors.first().is_some_and(|acceptors| acceptors.len() >= quorum) {
-            self.acceptors.pop();
+        while self.acceptors.pop_if(|acceptors| acceptors.len() >= quorum).is_some() {
             let Some(command) = self.execute_next(cx) else { return };
             self.respond(command.client, cx);
         }

@@ -90,17 +90,10 @@ impl<M: Clone> Topic<M> {
         };
         let (of, _) =
             *self.progress.iter().filter(visible).min_by_key(|(_, progress)| progress.offset)?;
-        self.deliver_from(of, most)
-    }
 
-    /// A batch of at most `most` messages from one partition, unless an earlier batch from it is still in flight.
-    pub fn deliver_from(&mut self, of: Subscription, most: usize) -> Option<Delivery<M>> {
         let rest = self.unacknowledged(of);
         let messages = rest[..most.min(rest.len())].to_vec();
         let progress = self.progress.get_mut(&of)?;
-        if progress.hidden > 0 || messages.is_empty() {
-            return None;
-        }
         progress.hidden = messages.len() as u32;
         progress.deliveries = progress.deliveries.saturating_add(1);
         Some(Delivery { of, offset: progress.offset, messages })

@@ -27,7 +27,7 @@ properties! {
     /// Bounded queue: no more requests wait than the queue has room for
     "queue-bounded" from "Goetz 2006, section 8.3.2": always(queue_bounded)
         .exercised_when(|_, _, cluster, id| {
-            shop(cluster, id).is_some_and(|shop| shop.rejected.0.is_some())
+            shop(cluster, id).is_some_and(|shop| shop.last_event.0.rejected.is_some())
         })
         .until_then("no request has found its queue full");
 
@@ -80,7 +80,7 @@ fn queue_bounded(params: &Bulkhead, _: &mut Audit, cluster: &Cluster, id: NodeId
 }
 
 fn nothing_in_vain(_: &Bulkhead, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    cluster.violation_if(shop(cluster, id).filter(|shop| shop.trail.0.in_vain), |_| {
+    cluster.violation_if(shop(cluster, id).filter(|shop| shop.last_event.0.in_vain), |_| {
         format!("a thread of {} starts on a request that has timed out", cluster.name(id))
     })
 }

@@ -68,7 +68,9 @@ struct Caller {
 
 fn pages_served(params: &Params, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(shop) = Service::of(cluster, id) else { return Ok(()) };
-    if shop.rejected.0 != Some(PAGE) || shop.busy_with(ORDER) <= params.order_threads().into() {
+    if shop.last_event.0.rejected != Some(PAGE)
+        || shop.busy_with(ORDER) <= params.order_threads().into()
+    {
         return Ok(());
     }
     let name = cluster.name(id);

@@ -54,7 +54,7 @@ fn has_timed_out(_: &Timeout, _: &Audit, cluster: &Cluster, _: NodeId) -> bool {
 
 /// The request that a thread of this service has begun in the current event.
 pub(super) fn begun(cluster: &Cluster, id: NodeId) -> Option<Origin> {
-    Service::of(cluster, id)?.begun.0
+    Service::of(cluster, id)?.last_event.0.begun
 }
 
 /// Goes by the time that the request has spent at services, which is all that they can know.

@@ -66,13 +66,14 @@ impl<P: Shown> Illustrator<P> for ThreadPools {
                 self.ended[index] = user.served + user.failed;
             }
             Some(Node::Service(service)) if step.node == FIRST && step.event.is_some() => {
-                if let Some(kind) = service.rejected.0 {
-                    let is_victim = service.trail.0.crowded_out
-                        && fault(params, cluster, FIRST, kind).is_none();
+                let event = service.last_event.0;
+                if let Some(kind) = event.rejected {
+                    let is_victim =
+                        event.crowded_out && fault(params, cluster, FIRST, kind).is_none();
                     let class = if is_victim { CROWDED_OUT } else { OVERLOAD };
                     self.rejections[usize::from(kind)].count(now, class, BIN);
                 }
-                if service.trail.0.in_vain {
+                if event.in_vain {
                     self.wasted_at = Some(now);
                 }
             }

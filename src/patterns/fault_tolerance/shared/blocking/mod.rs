@@ -15,7 +15,7 @@ mod service;
 mod user;
 pub(crate) mod view;
 
-pub use service::{Job, LastEvent, Service};
+pub use service::{Job, Service};
 pub use user::User;
 
 use std::hash::{Hash, Hasher};

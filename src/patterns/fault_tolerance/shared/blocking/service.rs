@@ -16,13 +16,7 @@ pub struct Service {
     pub(super) breaker: Option<Breaker>,
     /// The numbers of busy threads that were last reported as metrics.
     gauges: Unhashed<[u32; 4]>,
-
-    /// What the service did in the current event, for checks.
-    pub trail: Unhashed<LastEvent>,
-    /// The request that a thread has begun in the current event.
-    pub(crate) begun: Unhashed<Option<Origin>>,
-    /// The kind of the request that the service has rejected in the current event.
-    pub(crate) rejected: Unhashed<Option<u8>>,
+    pub(crate) last_event: Unhashed<LastEvent>,
 }
 
 /// A request that has a thread, or waits for one.
@@ -42,11 +36,15 @@ pub struct Job {
     pub(crate) is_answered: bool,
 }
 
-/// What checks have to know of an event.
+/// What a service did in the current event, for checks.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct LastEvent {
+pub(crate) struct LastEvent {
+    /// The request that a thread has begun.
+    pub begun: Option<Origin>,
     /// A thread has begun a request that was answered with an error before.
     pub in_vain: bool,
+    /// The kind of the request that was rejected.
+    pub rejected: Option<u8>,
     /// A request was rejected while threads of its pool worked on another kind of request.
     pub crowded_out: bool,
 }
@@ -56,8 +54,8 @@ impl Service {
         let declared = cx.params().pools(cx.me()).into_iter();
         let (pool_names, pools) =
             declared.map(|(name, threads, queue)| (name, Pool::new(threads, queue))).unzip();
-        let (gauges, trail, begun, rejected) = Default::default();
-        Service { pools, pool_names, is_slow: false, breaker: None, gauges, trail, begun, rejected }
+        let (gauges, last_event) = Default::default();
+        Service { pools, pool_names, is_slow: false, breaker: None, gauges, last_event }
     }
 
     pub(super) fn on_message<P: Blocking>(
@@ -66,7 +64,7 @@ impl Service {
         message: Message,
         cx: &mut Context<P>,
     ) {
-        self.begin_event();
+        self.last_event = Unhashed::default();
         match message {
             Message::Request(request) => self.admit(from, request, cx),
             Message::Response(id) => self.end_call(id, true, cx),
@@ -77,7 +75,7 @@ impl Service {
     }
 
     pub(super) fn on_timer<P: Blocking>(&mut self, timer: Timer, cx: &mut Context<P>) {
-        self.begin_event();
+        self.last_event = Unhashed::default();
         match timer {
             Timer::Work(id) => self.on_work_done(id, cx),
             Timer::Timeout(id) => self.time_out(id, cx),
@@ -115,9 +113,9 @@ impl Service {
             Admission::Queued => {}
             Admission::Full(job) => {
                 let mut busy = self.pools[policy.pool].busy();
-                self.trail.0.crowded_out =
+                self.last_event.0.crowded_out =
                     busy.any(|(_, other)| other.request.kind != request.kind);
-                self.rejected.0 = Some(request.kind);
+                self.last_event.0.rejected = Some(request.kind);
                 job.finish(false, cx);
             }
         }
@@ -131,8 +129,8 @@ impl Service {
         if is_late && policy.deadline {
             return job.finish(false, cx);
         }
-        self.trail.0.in_vain |= job.is_answered;
-        self.begun.0 = Some(job.origin(now));
+        self.last_event.0.in_vain |= job.is_answered;
+        self.last_event.0.begun = Some(job.origin(now));
 
         self.work_on(&job, cx);
         self.pools[policy.pool].start(thread, job);
@@ -226,7 +224,7 @@ impl Service {
 
     /// Threads that are working start over at the new speed.
     pub(super) fn set_slow<P: Blocking>(&mut self, is_slow: bool, cx: &mut Context<P>) {
-        self.begin_event();
+        self.last_event = Unhashed::default();
         self.is_slow = is_slow;
         for job in self.running().filter(|job| !job.is_calling) {
             self.work_on(job, cx);
@@ -266,10 +264,6 @@ impl Service {
             Node::Service(service) => Some(service),
             Node::User(_) => None,
         }
-    }
-
-    fn begin_event(&mut self) {
-        (self.trail, self.begun, self.rejected) = Default::default();
     }
 
     /// Reports the numbers of busy threads that have changed.

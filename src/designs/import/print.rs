@@ -7,6 +7,7 @@ use language::authoring::{canonical, has_setting, with_cited_values};
 use language::keys;
 use language::limits;
 use language::quantity::{Rate, Span, Target as Goal};
+use scenario::limits::{TEXT_BYTES, TITLE_CHARS};
 
 use crate::complete::{Edge, Marks, NEARBY, OUTSIDE, Plan, is_write};
 use crate::graph::{Act, Call, Component, Graph, Setting, Settings, Step, Target};
@@ -16,10 +17,7 @@ use crate::place::Places;
 
 /// The longest comment in characters.
 pub const MAX_COMMENT: usize = 200;
-/// The maximum size of a scenario in bytes.
-const MAX_TEXT: usize = 256 * 1024;
-/// The longest title of a scenario in characters.
-const MAX_TITLE: usize = 120;
+
 /// What is assumed of all arrows.
 const ARROWS: [&str; 2] = [
     "# Where the source shows only connections, the steps are a guess: each operation makes all calls of its service",
@@ -57,7 +55,7 @@ pub fn checked(lines: &[String]) -> Result<Vec<String>, String> {
 pub fn scenario(graph: &Graph, plan: &Plan, lines: &[String]) -> Result<String, String> {
     let version = language::text::version::of(lines).max(scenario::VERSION);
     let mut text = format!("faultline {version}\n");
-    let title = one_line(&graph.title, MAX_TITLE);
+    let title = one_line(&graph.title, TITLE_CHARS);
     if !title.is_empty() {
         text += &format!("title {title}\n");
     }
@@ -66,8 +64,8 @@ pub fn scenario(graph: &Graph, plan: &Plan, lines: &[String]) -> Result<String, 
         text += &format!("network latency={latency}\n");
     }
     text += &format!("seed 1\nuntil {}\n", Duration(plan.until.0));
-    match text.len() > MAX_TEXT {
-        true => Err(format!("The design would be longer than {} KiB", MAX_TEXT >> 10)),
+    match text.len() > TEXT_BYTES {
+        true => Err(format!("The design would be longer than {} KiB", TEXT_BYTES >> 10)),
         false => Ok(text),
     }
 }

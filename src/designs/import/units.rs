@@ -2,7 +2,7 @@
 
 use kernel::action::Ppm;
 use kernel::time::Duration;
-use language::quantity::{Delay, Span};
+use language::quantity::Delay;
 
 use crate::value::Value;
 
@@ -59,11 +59,6 @@ pub fn percentage(value: &Value) -> Option<String> {
     let share =
         u32::from(whole.parse::<u8>().ok()?) * 100 + u32::from(hundredths.parse::<u8>().ok()?);
     (share <= 10_000).then(|| Ppm(share * 100).to_string())
-}
-
-/// A duration as a design writes it.
-pub fn span(duration: Duration) -> String {
-    Span(duration).to_string()
 }
 
 /// The mean time between the runs of a cron schedule. One that skips days counts as daily.

@@ -1,6 +1,7 @@
 //! Gathers what configures a service: its variables, command and files, and how it is deployed.
 
 use language::keys;
+use language::quantity::Span;
 
 use super::Service;
 use super::project::{Files, Project};
@@ -11,7 +12,7 @@ use crate::container::holds_data;
 use crate::graph::{Component, Volatile};
 use crate::place::Place;
 use crate::source::has_ending;
-use crate::units::{count, duration, is_zero, span};
+use crate::units::{count, duration, is_zero};
 
 /// The files of a build context that Spring Boot and ASP.NET load by themselves.
 const BUILT_IN: [&str; 4] = [
@@ -83,7 +84,7 @@ impl Service<'_> {
 
         let grace = self.value.get("stop_grace_period");
         if let Some(drain) = duration(grace).or(is_zero(grace).then(Default::default)) {
-            component.state(keys::DRAIN, span(drain), grace.place());
+            component.state(keys::DRAIN, Span(drain), grace.place());
         }
         let update = deploy.get("update_config");
         if !update.fields().is_empty() {

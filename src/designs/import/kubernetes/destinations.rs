@@ -21,6 +21,7 @@
 use kernel::time::Duration;
 use language::keys;
 use language::limits::COUNT;
+use language::quantity::Span;
 
 use super::hosts::{Host, HostId};
 use super::mesh::{Proxy, is_exported};
@@ -30,7 +31,7 @@ use super::ports::{self, Protocol};
 use super::routes::{Backend, Caller, MESH};
 use super::{Cluster, Remarks};
 use crate::graph::{Policy, Setting, Settings};
-use crate::units::{count, duration, percentage, positive, span};
+use crate::units::{count, duration, percentage, positive};
 use crate::value::Value;
 
 /// The defaults of Istio.
@@ -249,7 +250,7 @@ impl<'r> Reader<'r> {
             Setting::new(keys::EJECT, errors.min(MAX_ERRORS)),
             Setting::new(
                 keys::EJECT_FOR,
-                span(duration(outliers.get("baseEjectionTime")).unwrap_or(EJECT_FOR)),
+                Span(duration(outliers.get("baseEjectionTime")).unwrap_or(EJECT_FOR)),
             ),
             Setting::new(
                 keys::EJECT_MAX,
@@ -306,7 +307,7 @@ impl<'r> Reader<'r> {
         let warmup = warmup.filter(|_| !matches!(balance, Some("hash" | "random")));
         let mut settings =
             Settings::from_iter(balance.map(|balance| Setting::new(keys::BALANCE, balance)));
-        settings.extend(warmup.map(|warmup| Setting::new(keys::SLOW_START, span(warmup))));
+        settings.extend(warmup.map(|warmup| Setting::new(keys::SLOW_START, Span(warmup))));
         settings
     }
 

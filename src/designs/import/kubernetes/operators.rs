@@ -4,7 +4,7 @@
 
 use language::assumptions::Aspect;
 use language::keys;
-use language::quantity::Delay;
+use language::quantity::{Delay, Span};
 
 use super::hosts::{Host, HostId};
 use super::mesh::Call;
@@ -14,7 +14,7 @@ use super::{Cluster, UNMODELLED};
 use crate::graph::{Component, Setting};
 use crate::kind::{Guess, Kind};
 use crate::roles::MAX_PARTITIONS;
-use crate::units::{count, positive, span};
+use crate::units::{count, positive};
 use crate::value::Value;
 
 /// A block that an operator runs.
@@ -221,7 +221,7 @@ fn replicate(cluster: &Object, instances: u16, store: &mut Component) {
         store.set(keys::MODE, "sync");
         // Writes then block while a standby is down.
         if stated.is_some() && synchronous.get("dataDurability").text() != "preferred" {
-            store.set(keys::SYNC_TIMEOUT, span(Delay::LONGEST));
+            store.set(keys::SYNC_TIMEOUT, Span(Delay::LONGEST));
         }
     }
 }

@@ -4,13 +4,13 @@ use kernel::action::Ppm;
 use kernel::time::Duration;
 use language::assumptions::Aspect;
 use language::keys;
-use language::quantity::{Autoscale, Delay, Spans, Target};
+use language::quantity::{Autoscale, Delay, Span, Spans, Target};
 
 use super::Cluster;
 use super::objects::{Object, at, first, is_same_namespace};
 use super::workloads::{Workload, command};
 use crate::graph::{Component, Policy, Setting};
-use crate::units::{count, positive, seconds, span};
+use crate::units::{count, positive, seconds};
 use crate::value::Value;
 
 /// The defaults of Kubernetes.
@@ -123,7 +123,7 @@ fn drain(workload: &Workload, component: &mut Component) {
         None => return,
     };
     let place = workload.pod("terminationGracePeriodSeconds").place();
-    component.state(keys::DRAIN, span(time), if time < grace { hook.place() } else { place });
+    component.state(keys::DRAIN, Span(time), if time < grace { hook.place() } else { place });
     component.note(note);
 }
 
@@ -209,7 +209,7 @@ fn autoscale(scaler: &Object, most: u16, component: &mut Component) {
         component.set(keys::SCALE_UP_TO, 4);
     }
     let window = seconds(scaler.at("spec.behavior.scaleDown.stabilizationWindowSeconds"));
-    component.set(keys::COOLDOWN, span(window.unwrap_or(STABILISATION).max(Duration::secs(1))));
+    component.set(keys::COOLDOWN, Span(window.unwrap_or(STABILISATION).max(Duration::secs(1))));
     let notes = [
         (
             percent.is_none() && !metrics.is_empty(),
@@ -250,8 +250,8 @@ pub fn readiness(workload: &Workload) -> Policy {
     let threshold = |key, default| positive(probe.get(key)).unwrap_or(default).min(MAX_THRESHOLD);
     Policy {
         settings: vec![
-            Setting::new(keys::CHECK, span(period(probe))),
-            Setting::new(keys::CHECK_TIMEOUT, span(timeout(probe))),
+            Setting::new(keys::CHECK, Span(period(probe))),
+            Setting::new(keys::CHECK_TIMEOUT, Span(timeout(probe))),
             Setting::new(keys::FALL, threshold("failureThreshold", PROBE_FAILURES)),
             Setting::new(keys::RISE, threshold("successThreshold", 1)),
             Setting::new(keys::ALL_UNHEALTHY, "fail"),

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use kernel::time::Duration;
 use language::keys;
-use language::quantity::Delay;
+use language::quantity::{Delay, Span};
 
 use super::Remarks;
 use super::objects::{Object, Objects, at, first};
@@ -16,7 +16,7 @@ use crate::graph::{Policy, Setting, Settings};
 use crate::names::is_one_of;
 use crate::place::Place;
 use crate::roles::{MAX_RETRIES, read_directives};
-use crate::units::{count, duration, is_zero, span};
+use crate::units::{count, duration, is_zero};
 use crate::value::Value;
 
 const RETRIES: u16 = 2;
@@ -76,7 +76,7 @@ fn attempts(
 /// Envoy waits up to its base before the first retry, and a design up to twice its base.
 fn jittered(base: Duration) -> String {
     let base = base.min(Duration::secs(60));
-    format!("full({}..{})", span(Duration(base.0 / 2)), span(Duration(base.0 * 10)))
+    format!("full({}..{})", Span(Duration(base.0 / 2)), Span(Duration(base.0 * 10)))
 }
 
 /// A timeout of zero means none. An edge always has one, so it gets the longest, in place of a placeholder.
@@ -142,7 +142,7 @@ pub fn gateway_rule(rule: &Value, object: &Object, remarks: &mut Remarks) -> Pol
     let stated = count(retry.get("attempts"));
     let retries = stated.unwrap_or(matches!(retry, Value::Map(_)).into());
     let backoff = match duration(retry.get("backoff")) {
-        Some(least) => format!("fixed({})", span(least)),
+        Some(least) => format!("fixed({})", Span(least)),
         None => jittered(RETRY_BASE),
     };
     if retries > 0 {

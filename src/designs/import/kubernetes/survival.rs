@@ -3,7 +3,7 @@
 use kernel::dist::Latency;
 use kernel::time::Duration;
 use language::keys;
-use language::quantity::Delay;
+use language::quantity::{Delay, Span};
 
 use super::Cluster;
 use super::objects::at;
@@ -13,7 +13,7 @@ use crate::container::{addresses, holds_data};
 use crate::graph::{Act, Operation, Probe, Setting, Volatile};
 use crate::kind::Kind;
 use crate::names::{is_one_of, split};
-use crate::units::{positive, span};
+use crate::units::positive;
 use crate::value::Value;
 
 impl Cluster<'_> {
@@ -55,15 +55,15 @@ impl Cluster<'_> {
         let failures = positive(probe.get("failureThreshold")).unwrap_or(PROBE_FAILURES);
         let mut settings = vec![
             Setting::flag(keys::LIVENESS),
-            Setting::new(keys::PROBE_PERIOD, span(period(probe))),
-            Setting::new(keys::PROBE_TIMEOUT, span(timeout(probe))),
+            Setting::new(keys::PROBE_PERIOD, Span(period(probe))),
+            Setting::new(keys::PROBE_TIMEOUT, Span(timeout(probe))),
             Setting::new(keys::PROBE_FAILURES, failures),
         ];
 
         // Otherwise probes begin when the process is ready, so that a guessed start causes no crash loop.
         let restart = delay(probe) + period(probe) * u64::from(failures - 1);
         let is_early = startup.fields().is_empty() && restart < delay(readiness);
-        settings.extend(is_early.then(|| Setting::new(keys::PROBE_DELAY, span(delay(probe)))));
+        settings.extend(is_early.then(|| Setting::new(keys::PROBE_DELAY, Span(delay(probe)))));
 
         let script = command(probe.get("exec"));
         let texts = [at(probe, "httpGet.host").text(), at(probe, "tcpSocket.host").text(), &script];

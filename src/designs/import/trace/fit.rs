@@ -3,6 +3,7 @@
 use kernel::action::Ppm;
 use kernel::dist::{LONG_TAIL, Latency};
 use kernel::order::{QuantileMethod::Nearest, by_key, quantile};
+use kernel::prose;
 use kernel::quantity::LONGEST_LATENCY;
 use kernel::time::Duration;
 use language::quantity::Delay;
@@ -14,18 +15,9 @@ const EXPONENTIAL: [u64; 15] =
 /// The number of samples needed to tell distributions apart.
 pub const MIN_SHAPE: usize = 8;
 
-/// Rounds to two significant digits; a trace supports no more precision.
-pub fn round_to_two_digits(number: u64) -> u64 {
-    let mut unit = 1;
-    while number / unit >= 100 {
-        unit *= 10;
-    }
-    (number + unit / 2) / unit * unit
-}
-
-/// A duration with two significant digits.
+/// A duration with two significant digits; a trace supports no more precision.
 pub fn rounded(time: u64) -> Duration {
-    Duration(round_to_two_digits(time.min(LONGEST_LATENCY.0)))
+    Duration(prose::rounded(time.min(LONGEST_LATENCY.0), 2))
 }
 
 /// The median of some numbers; 0 if there are none.

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use kernel::order::by_key;
+use kernel::prose;
 use kernel::time::Duration;
 use language::assumptions::Aspect;
 use language::quantity::Rate;
 
-use super::fit::round_to_two_digits;
 use super::operations::Observed;
 use super::requests::Request;
 use super::{MAX_CHOICES, MIN_SAMPLES};
@@ -115,7 +115,7 @@ pub fn add(graph: &mut Graph, requests: &[Request], operations: &[Observed]) {
     let (total, is_measured) = total_rate(graph, count, all, last.saturating_sub(first), is_export);
     let rate = |weight: u64| {
         let rate = u128::from(total) * u128::from(weight) / u128::from(all.max(1));
-        Some(Rate(round_to_two_digits(rate as u64).clamp(1, Rate::MAX.0)))
+        Some(Rate(prose::rounded(rate as u64, 2).clamp(1, Rate::MAX.0)))
     };
     entries.retain(|Entry { target, weight, interval, .. }| {
         let component = &mut graph.components[target.component];

@@ -6,10 +6,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use kernel::ids::Seed;
+use kernel::prose;
 use kernel::rng::{Purpose, Rng};
 use language::quantity::Delay;
 
-use super::fit::{MIN_SHAPE, fit, median, round_to_two_digits, rounded};
+use super::fit::{MIN_SHAPE, fit, median, rounded};
 use super::operations::Observed;
 use super::requests::{Request, Wait};
 use crate::gather::Gather;
@@ -56,9 +57,8 @@ pub fn network(requests: &[Request], operations: &[Observed]) -> u64 {
         callers.map(spare).max()
     });
     let [usual, least, most] = NETWORK;
-    round_to_two_digits(
-        bounds.chain(callers).fold(measured.unwrap_or(usual), u64::min).clamp(least, most),
-    )
+    let latency = bounds.chain(callers).fold(measured.unwrap_or(usual), u64::min);
+    prose::rounded(latency.clamp(least, most), 2)
 }
 
 /// The components that mostly spend more than a fifth of a request on a connection that is slower than `network`.

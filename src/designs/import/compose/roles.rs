@@ -17,7 +17,7 @@ impl Calls<'_> {
         self.inherit_from_jobs();
         // Which dependencies only order the start depends on who consumes, and on the backends of proxies.
         roles::connect_workers(self.graph);
-        let routers = self.running(Kind::Router);
+        let routers = self.graph.of_kind(Kind::Router);
         routers.iter().for_each(|router| self.discover(*router));
         for router in routers {
             let networks = &self.networks;
@@ -50,7 +50,7 @@ impl Calls<'_> {
 
     /// Marks the calls between services that have no address, and the services that are connected to nothing.
     fn mark_services(&mut self) {
-        let services = self.running(Kind::Service);
+        let services = self.graph.of_kind(Kind::Service);
         for at in 0..self.graph.arrows.len() {
             let Arrow { from, to, .. } = self.graph.arrows[at];
             if self.graph.kind(from) == Kind::Service
@@ -92,7 +92,7 @@ impl Calls<'_> {
 
     /// Says where only dependencies name the backends of a proxy.
     fn mark_backends(&mut self) {
-        for router in self.running(Kind::Router) {
+        for router in self.graph.of_kind(Kind::Router) {
             let is_waited_for = |it: &Arrow| {
                 self.graph.kind(it.to).is_service()
                     && it.why.is_empty()
@@ -105,14 +105,10 @@ impl Calls<'_> {
         }
     }
 
-    fn running(&self, kind: Kind) -> Vec<usize> {
-        (0..self.services.len()).filter(|it| self.graph.kind(*it) == kind).collect()
-    }
-
     /// A service that waits for a migration uses what that prepares.
     fn inherit_from_jobs(&mut self) {
         let is_job = |calls: &Self, it: usize| calls.services.get(it).is_some_and(|it| it.is_job);
-        for from in self.running(Kind::Service) {
+        for from in self.graph.of_kind(Kind::Service) {
             let mut jobs = self.graph.used(from, Kind::Omitted);
             let mut next = 0;
             while let Some(job) = jobs.get(next).copied() {

@@ -82,7 +82,7 @@ impl<'a> Setting<'a> {
 }
 
 fn is_address_key(key: &str) -> bool {
-    split(key).iter().any(|it| is_one_of(it, ADDRESS_WORDS))
+    has_exact_word(key, ADDRESS_WORDS)
 }
 
 /// The options of a command line whose names say that they hold addresses. Like variables, they may name hosts that no
@@ -348,12 +348,11 @@ impl<'a> Cluster<'a> {
             let head = "Several workloads share these, so some calls to the addresses in them may never happen";
             self.remarks.add(head, source);
         }
-        match searched > MAX_SEARCHED {
-            true => {
-                Err(format!("The containers have more than {} MiB of settings", MAX_SEARCHED >> 20))
-            }
-            false => Ok(()),
+        if searched > MAX_SEARCHED {
+            let most = MAX_SEARCHED >> 20;
+            return Err(format!("The containers have more than {most} MiB of settings"));
         }
+        Ok(())
     }
 
     /// The host that an address names. One that no file declares is added if it may be.
@@ -370,15 +369,14 @@ impl<'a> Cluster<'a> {
         if !may_add || address.host.split('.').next() == Some("kubernetes") {
             return None;
         }
-        let is_internal = hosts::is_internal(&address.host);
-        let is_sure = is_internal
+        let is_host_key = split(&setting.key)
+            .last()
+            .is_some_and(|word| is_one_of(word, "host hostname addr address"));
+        let is_bare_host =
+            !address.host.contains('.') && (!address.scheme.is_empty() || is_host_key);
+        let is_sure = hosts::is_internal(&address.host)
             && address.is_host
-            && (address.host.contains(".svc")
-                || !address.host.contains('.') && !address.scheme.is_empty()
-                || !address.host.contains('.')
-                    && split(&setting.key)
-                        .last()
-                        .is_some_and(|it| is_one_of(it, "host hostname addr address")));
+            && (address.host.contains(".svc") || is_bare_host);
         let port = address.port.or(is_sure.then_some(80));
         let address =
             Address { is_doubtful: address.is_doubtful && !is_sure, port, ..address.clone() };
@@ -405,7 +403,7 @@ impl<'a> Cluster<'a> {
                 && !graph.components[*it].is_exposed
                 && !called.contains(it)
         };
-        self.hosts.services().into_keys().filter(is_uncalled).collect()
+        self.hosts.with_services().into_iter().filter(is_uncalled).collect()
     }
 
     /// Lets the only frontend call the backends that nothing else can reach. Their address is usually in its image.

@@ -1,10 +1,11 @@
 //! The cluster's DNS: which component a host name leads to.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::Cluster;
 use super::objects::{Object, first, is_same_namespace};
 use crate::container::{self, Address, Container};
+use crate::gather::Gather;
 use crate::kind::{Guess, Kind};
 use crate::names::is_one_of;
 
@@ -113,14 +114,9 @@ impl<'a> Hosts<'a> {
         })
     }
 
-    /// The Services of each component.
-    pub fn services(&self) -> BTreeMap<usize, Vec<Object<'a>>> {
-        let mut services: BTreeMap<usize, Vec<Object>> = BTreeMap::new();
-        for host in &self.all {
-            services.entry(host.component).or_default().extend(host.service);
-        }
-        services.retain(|_, it| !it.is_empty());
-        services
+    /// The components that have a Service.
+    pub fn with_services(&self) -> BTreeSet<usize> {
+        self.all.iter().filter(|host| host.service.is_some()).map(|host| host.component).gather()
     }
 }
 

@@ -11,7 +11,7 @@ use super::mesh::Call;
 use super::objects::{Object, Objects, is_same_namespace};
 use super::replication::kafka_replicas;
 use super::{Cluster, UNMODELLED};
-use crate::graph::{Component, Setting};
+use crate::graph::Component;
 use crate::kind::{Guess, Kind};
 use crate::roles::MAX_PARTITIONS;
 use crate::units::{count, positive};
@@ -150,10 +150,9 @@ impl<'a> Cluster<'a> {
         block.stated.set(Aspect::Replicas, brokers.is_some());
         block.stated.set(Aspect::Workers, partitions.is_some());
         block.note(note);
-        block.settings.extend(
-            partitions
-                .map(|number| Setting::new(keys::PARTITIONS, number.clamp(1, MAX_PARTITIONS))),
-        );
+        if let Some(number) = partitions {
+            block.set(keys::PARTITIONS, number.clamp(1, MAX_PARTITIONS));
+        }
         let stated = topics.iter().map(|topic| topic.at("spec.partitions"));
         let mut stated = stated.chain([cluster.at("spec.kafka.config").get("num.partitions")]);
         let fewest = stated.find(|number| count(number) == partitions);

@@ -370,9 +370,7 @@ impl<'a> Cluster<'a> {
                 }
             }
             _ if is_known => return,
-            "DaemonSet" => {
-                format!("guess: a DaemonSet on {MACHINES} machines")
-            }
+            "DaemonSet" => format!("guess: a DaemonSet on {MACHINES} machines"),
             _ => "guess: one replica, because its number cannot be read".into(),
         };
         component.note(note);

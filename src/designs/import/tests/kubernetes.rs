@@ -1,6 +1,6 @@
 //! Tests of Kubernetes manifests, alone and together with a trace.
 
-use super::{assert_holds, imported, unmarked};
+use super::{assert_has, assert_holds, imported, unmarked};
 use crate::{Options, Report, import};
 
 /// An object whose `metadata` may go on after its name.
@@ -40,10 +40,7 @@ pub fn expect(imported: &Report, start: &str, words: &str) {
     let mut lines = text.lines().map(|it| format!("{} ", it.trim()));
     let line = lines.find(|it| it.starts_with(&format!("{start} ")));
     let line = line.unwrap_or_else(|| panic!("no {start} in {text}"));
-    for word in words.split_whitespace() {
-        let lacking = word.strip_prefix('!');
-        assert_eq!(line.contains(lacking.unwrap_or(word)), lacking.is_none(), "{word}: {text}");
-    }
+    assert_has(&line, &Vec::from_iter(words.split_whitespace()));
 }
 
 #[track_caller]

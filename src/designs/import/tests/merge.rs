@@ -4,6 +4,7 @@ use proptest::prelude::*;
 use proptest::sample::{Index, subsequence};
 use scenario::Scenario;
 
+use super::assert_has;
 use crate::merge::{CONFLICT, Merged, merge};
 
 const BASE: &str = "faultline 3
@@ -183,13 +184,6 @@ fn a_call_stays_if_its_replacement_does_not_fit() {
 #[test]
 fn without_a_base_only_new_blocks_are_added() {
     let text = merged(None, &edited(&OWNER[..4]), &edited(&[FILES[0], FILES[3]])).text;
-    for phrase in [
-        "web replicas=3",
-        "“replicas=4”",
-        "work 30ms; read db; ads.handle; pay.call",
-        "\nexternal pay",
-        "Mein Laden",
-    ] {
-        assert!(text.contains(phrase), "{phrase}\n{text}");
-    }
+    assert_has(&text, &["web replicas=3", "“replicas=4”", "Mein Laden"]);
+    assert_has(&text, &["work 30ms; read db; ads.handle; pay.call", "\nexternal pay"]);
 }

@@ -1,5 +1,6 @@
 //! Tests of Mermaid's diagrams, and of the kinds that names suggest.
 
+use super::assert_has;
 use crate::{Kind, Options, Report, words};
 
 fn report(text: &str, diagram: Option<usize>) -> Result<Report, String> {
@@ -199,14 +200,13 @@ fn a_store_is_only_read_if_a_label_says_so() {
 fn what_arrows_do_not_say_is_marked_as_a_guess() {
     let text = "graph LR\n User --> api --> db & Redis\n api -->|files| User\n api <--> Stripe\n api -->|schedules jobs| mail";
     let design = has(text, &["send mail."]).scenario;
-    for guess in [
+    let guesses = [
         "the read goes through Redis",
         "its arrow to User is a response",
         "which end calls",
         "the steps are a guess",
-    ] {
-        assert!(design.contains(guess), "no {guess} in\n{design}");
-    }
+    ];
+    assert_has(&design, &guesses);
     assert!(!has("graph LR\n api --> db & r[Redis rate limiter]", &[]).scenario.contains(" via "));
 }
 
@@ -227,8 +227,7 @@ fn what_a_diagram_leaves_open_gets_a_comment() {
         ("gateway --> shop & auth", "one backend, in equal shares"),
         ("api --> a[(DB primary)] & b[(DB replica)]", "DB replica is its replica"),
     ] {
-        let design = has(&format!("graph LR\n {lines}"), &[]).scenario;
-        assert!(design.contains(guess), "no {guess} in\n{design}");
+        assert_has(&has(&format!("graph LR\n {lines}"), &[]).scenario, &[guess]);
     }
 }
 

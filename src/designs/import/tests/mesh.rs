@@ -69,11 +69,7 @@ fn edge_has(manifests: &[&str], words: &str) -> Report {
 /// Asserts that the design has each text, or lacks those that begin with `!`. Comments and line breaks do not count.
 #[track_caller]
 fn has(design: &Report, texts: &[&str]) {
-    let code = super::code(&design.scenario);
-    for text in texts {
-        let has = code.contains(text.trim_start_matches('!'));
-        assert!(has != text.starts_with('!'), "{text}: {}", design.scenario);
-    }
+    super::assert_has(&super::code(&design.scenario), texts);
 }
 
 #[test]

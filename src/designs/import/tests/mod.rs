@@ -130,10 +130,15 @@ fn code(scenario: &str) -> String {
 /// Checks that the remarks and the design have each phrase, except those that begin with `!`.
 #[track_caller]
 fn assert_phrases(report: &Report, phrases: &[&str]) {
-    let all = report.remarks.join("\n") + "\n" + &unmarked(&report.scenario);
+    assert_has(&(report.remarks.join("\n") + "\n" + &unmarked(&report.scenario)), phrases);
+}
+
+/// Checks that a text has each phrase, except those that begin with `!`.
+#[track_caller]
+fn assert_has(text: &str, phrases: &[&str]) {
     for phrase in phrases {
-        let has = all.contains(phrase.trim_start_matches('!'));
-        assert!(has != phrase.starts_with('!'), "{phrase}\n{all}");
+        let has = text.contains(phrase.trim_start_matches('!'));
+        assert!(has != phrase.starts_with('!'), "{phrase}\n{text}");
     }
 }
 

@@ -1,5 +1,6 @@
 //! What files state reaches the design, and who gets users. The review's tests have the spellings of each setting.
 
+use super::assumptions::assert_assumed;
 use super::compose::with;
 use super::kubernetes::{app, expect, object, read};
 use super::{assert_phrases, gives};
@@ -35,12 +36,7 @@ fn addresses_in_a_build_context_or_in_the_variables_of_a_proxy_are_guesses() {
   front: {image: nginx, depends_on: [web, apm], environment: [AGENT_HOST=apm]}";
     let settings = ("shop/web/src/main/resources/application.properties", "stock.url=http://stock");
     let design = with(&[("shop/compose.yaml", text), settings], 1).scenario;
-    for edge in ["edge web -> stock", "edge front -> apm"] {
-        assert!(
-            design.lines().any(|line| line.starts_with(edge) && line.contains("=exists")),
-            "{design}"
-        );
-    }
+    assert_assumed(&design, &[("edge web -> stock", "exists"), ("edge front -> apm", "exists")]);
 }
 
 #[test]

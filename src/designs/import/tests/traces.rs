@@ -5,7 +5,7 @@ use kernel::rng::{Purpose, Rng};
 use kernel::span::SpanStatus;
 use kernel::time::{Duration, Time};
 
-use super::parsed;
+use super::{assert_has, parsed};
 use crate::{Imported, import};
 
 /// Writes spans, one object for each service and request.
@@ -95,7 +95,7 @@ fn a_trace_gives_calls_in_their_order_and_times() {
     let imported = import(&shop(1_500)).expect("it is a trace");
     let text = &imported.scenario;
     parsed(&imported.scenario);
-    for line in [
+    let lines = [
         "load users open 20/s",
         "  do api.post-orders",
         "& ",
@@ -106,9 +106,8 @@ fn a_trace_gives_calls_in_their_order_and_times() {
         "  on reserve: work 20ms~",
         "store orders",
         "broker kafka",
-    ] {
-        assert!(text.contains(line), "{line}\n\n{text}");
-    }
+    ];
+    assert_has(text, &lines);
     assert_medians_agree(&imported);
     assert_eq!(imported.remarks, [""; 0]);
     // What was measured is beside what was made of it: of random times, in two digits.
@@ -272,9 +271,7 @@ fn errors_are_tolerated_or_retried_as_in_the_trace() {
         }
     }
     let imported = import(&shop.text).expect("it is a trace");
-    for words in ["try ads.call", "errors=10%", "retries=1"] {
-        assert!(imported.scenario.contains(words), "{words}\n{}", imported.scenario);
-    }
+    assert_has(&imported.scenario, &["try ads.call", "errors=10%", "retries=1"]);
     assert_medians_agree(&imported);
 }
 
@@ -297,10 +294,7 @@ fn a_pool_keeps_its_width_and_all_its_calls() {
     }
     let imported = import(&shop.text).expect("it is a trace");
     let text = &imported.scenario;
-    assert!(
-        text.contains("repeat 3: maps.call & maps.call & maps.call  # guess: in rounds"),
-        "{text}"
-    );
+    assert_has(text, &["repeat 3: maps.call & maps.call & maps.call  # guess: in rounds"]);
     assert!(text.matches("maps.call").count() == 4 && !text.contains(" if "), "{text}");
     assert_medians_agree(&imported);
 }
@@ -345,8 +339,7 @@ fn parts_of_spans_are_no_service_and_a_missing_duration_gets_a_remark() {
         (2, 1, "SERVER", "cart", [3, 8], ""),
         (3, 1, "CLIENT", "web", [20, 0], r#","remoteEndpoint":{"serviceName":"ads"}"#),
     ]);
-    assert!(text.contains("cart.get; ads.call") && !text.contains("unnamed"), "{text}");
-    assert!(text.contains("ends before the requests do: ads\n"), "{text}");
+    assert_has(&text, &["cart.get; ads.call", "!unnamed", "ends before the requests do: ads\n"]);
 }
 
 #[test]
@@ -358,8 +351,7 @@ fn events_that_only_cause_each_other_get_a_load() {
         (3, 2, "CONSUMER", "audit", [8, 1], topic),
         (4, 3, "", "audit", [9, 4], r#","tags":{"error":""}"#),
     ]);
-    assert!(text.contains("do publish kafka.jobs"), "{text}");
-    assert!(text.contains("audit failed in 1 of 1 requests"), "{text}");
+    assert_has(&text, &["do publish kafka.jobs", "audit failed in 1 of 1 requests"]);
 }
 
 #[test]
@@ -369,9 +361,7 @@ fn what_a_median_or_the_network_latency_hides_is_named() {
         vec![(1, 0, "SERVER", "web", [0, 20], ""), (2, 1, "CLIENT", "web", [1, 2], ads)];
     spans.push((3, 0, "SERVER", "web", [100, 90], ""));
     spans.extend((0..5).map(|nth| (4 + nth, 3, "CLIENT", "web", [101 + 3 * nth, 2], ads)));
-    let text = zipkin(&spans);
-    assert!(text.contains("the slowest takes 90ms"), "{text}");
-    assert!(text.contains("their mean in the trace is about 3"), "{text}");
+    assert_has(&zipkin(&spans), &["the slowest takes 90ms", "their mean in the trace is about 3"]);
     let text = zipkin(&[
         (1, 0, "SERVER", "web", [0, 100], ""),
         (2, 1, "CLIENT", "web", [1, 90], ""),

@@ -140,12 +140,19 @@ fn all_names_of_a_service_lead_to_it() {
 #[test]
 fn addresses_are_hosts_and_nothing_else() {
     for (key, value, hosts) in [
+        // A password is no host.
         ("DATABASE_URL", "postgres://app:se,cret@db/shop", "db"),
+        ("DATABASE_URL", "postgres://clerk:change(me)@db:5432/shop", "db"),
+        ("DATABASE_URL", "postgres://clerk:a;b=c'd!$&*+,@db/shop", "db"),
+        ("DATABASE_URL", "amqp://clerk:[1]{2}@a:5672/;amqp://clerk:(3)@b:5672/", "a b"),
+        ("DATABASE_URL", "jdbc:sqlserver://db:1433;user=sa;password=p@ss", "db"),
+        // Lists, drivers and options.
         ("URL_MONGO", "mongodb://a:27017,b:27017/shop?replicaSet=rs", "a b"),
         ("SPRING_DATASOURCE_URL", "jdbc:mysql://db:3306/shop", "db"),
         ("ConnectionStrings__Main", "Server=db;Database=shop;User Id=app", "db"),
         ("BROKERS", "k1:9092,k2:9092", "k1 k2"),
         ("", "serve --db-host db --name shop", "db"),
+        // Settings that name nothing to call.
         ("POSTGRES_USER", "app", ""),
         ("DB_PASSWORD", "web:8080", ""),
         ("CORS_ORIGIN", "http://web:3000", ""),

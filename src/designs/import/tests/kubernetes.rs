@@ -226,6 +226,8 @@ fn what_is_not_read_is_named() {
     let web = app("web", "", "");
     remarked(&read(&[&web, &object("Kafka", "events", "")]), "Kafka events");
     remarked(&read(&[&web, &object("Job", "once", "")]), "once");
+    let of_linkerd = app("pay, annotations: {retry.linkerd.io/http: 5xx}", "", "");
+    remarked(&read(&[&of_linkerd]), "retry.linkerd.io/http in Service pay");
     for (text, words) in [
         (app("{{ .Release.Name }}", "", ""), "helm template"),
         (app("web", "replicas: {{ .Values.replicas }}", ""), "helm template"),
@@ -320,12 +322,6 @@ fn an_agent_on_each_machine_gets_no_requests() {
     };
     remarked(&daemon("name: a"), "an agent on each machine");
     expect(&daemon("ports: [{containerPort: 80}]"), "service gleaner", "replicas=3");
-}
-
-#[test]
-fn linkerds_annotations_are_named() {
-    let service = "pay, annotations: {retry.linkerd.io/http: 5xx}";
-    remarked(&read(&[&app(service, "", "")]), "retry.linkerd.io/http in Service pay");
 }
 
 #[test]

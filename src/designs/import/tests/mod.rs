@@ -222,6 +222,7 @@ fn what_cannot_be_read_is_told_in_a_sentence() {
         ("{\"a\":\n[1,", "cut off in line 2"),
         (&format!("{}{}", "[".repeat(70), "]".repeat(70)), "more than 64 levels"),
         ("{\"a\": 1}", "has no spans"),
+        (r#"[{"traceId": "a", "id": "1", "binaryAnnotations": []}]"#, "Zipkin's format v1"),
         (&"[".repeat(100_000), "Line 1 is not valid JSON"),
         (&format!("services:\n  a: {}", "[".repeat(100_000)), "YAML"),
         (&"A-->B\n".repeat(3_000_000), "at most 16 MiB"),

@@ -1,5 +1,6 @@
 //! Roles are the same in every format: queues and workers, proxies, shared settings, links, and profiles.
 
+use super::kubernetes::{app, specified};
 use super::{assert_phrases, flowchart_gives, gives, sound, survives};
 use crate::{Kind, Options, Report};
 
@@ -22,14 +23,9 @@ fn formats(containers: &[Container]) -> [Report; 2] {
         let env: Vec<String> =
             pairs().map(|(key, value)| format!("{{name: {key}, value: \"{value}\"}}")).collect();
         let reach = if *is_exposed { "NodePort" } else { "ClusterIP" };
-        manifests += &format!(
-            "---\napiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: {name}}}\nspec:\n  template:
-    metadata: {{labels: {{app: {name}}}}}
-    spec: {{containers: [{{name: main, image: {image}, args: ['{command}'], env: [{}]}}]}}
----\napiVersion: v1\nkind: Service\nmetadata: {{name: {name}}}
-spec: {{type: {reach}, selector: {{app: {name}}}, ports: [{{port: 80}}]}}\n",
-            env.join(", ")
-        );
+        let container = format!("image: {image}, args: ['{command}'], env: [{}]", env.join(", "));
+        let service = format!("type: {reach}, ports: [{{port: 80}}], selector:");
+        manifests += &app(name, "", &container).replace("selector:", &service);
     }
     [compose, manifests].map(|text| sound(&text, &Options::default()))
 }
@@ -189,20 +185,6 @@ fn an_address_is_a_call_or_is_named_in_a_remark() {
 }
 
 #[test]
-fn a_password_is_no_host() {
-    for (value, hosts) in [
-        ("postgres://clerk:change(me)@db:5432/shop", "db"),
-        ("postgres://clerk:a;b=c'd!$&*+,@db/shop", "db"),
-        ("amqp://clerk:[1]{2}@a:5672/;amqp://clerk:(3)@b:5672/", "a b"),
-        ("jdbc:sqlserver://db:1433;user=sa;password=p@ss", "db"),
-    ] {
-        let found = crate::container::addresses("DATABASE_URL", value);
-        let found = Vec::from_iter(found.iter().map(|address| &*address.host));
-        assert_eq!(found.join(" "), hosts, "{value}");
-    }
-}
-
-#[test]
 fn an_external_proxy_waits_and_a_webhook_does_not() {
     let gives = |relations: &str, phrases: &[&str]| {
         let text = format!(
@@ -273,16 +255,15 @@ fn a_cache_that_hangs_does_not_break_the_promise_by_a_placeholder() {
 
 #[test]
 fn nginx_and_haproxy_get_their_profiles() {
-    let compose = |image: &str, backend: &str| {
-        let text = format!(
-            "services:\n  lb: {{image: {image}, ports: [80], depends_on: [shop]}}\n  shop: {{image: {backend}, scale: 2}}"
-        );
-        sound(&text, &Options::default())
-    };
-    assert_phrases(&compose("nginx", "a"), &["lb like=nginx", "edge lb -> shop\n"]);
-    assert_phrases(&compose("haproxy", "a"), &["lb like=haproxy"]);
-    assert_phrases(&compose("traefik", "a"), &["!like="]);
-    assert_phrases(&compose("haproxy", "redis"), &["!like=haproxy"]);
+    for (image, backend, phrases) in [
+        ("nginx", "a", &["lb like=nginx", "edge lb -> shop\n"][..]),
+        ("haproxy", "a", &["lb like=haproxy"]),
+        ("traefik", "a", &["!like="]),
+        ("haproxy", "redis", &["!like=haproxy"]),
+    ] {
+        let lb = format!("lb: {{image: {image}, ports: [80], depends_on: [shop]}}");
+        gives(&format!("services:\n  {lb}\n  shop: {{image: {backend}, scale: 2}}"), phrases);
+    }
 
     gives("graph LR\n users --> HAProxy --> shop & admin", &["like=haproxy"]);
 }
@@ -299,11 +280,8 @@ fn the_client_beside_a_scheduler_and_a_worker_is_the_application() {
 
 #[test]
 fn the_public_host_of_the_system_is_no_third_party() {
-    let workload = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: ui}\nspec:\n  template:
-    metadata: {labels: {app: ui}}
-    spec: {containers: [{name: ui, image: ui, env: [
-      {name: API_URL, value: 'https://Notes.acme.io/api'}, {name: SMTP_URL, value: 'smtp://mail.acme.io'}]}]}
----\napiVersion: v1\nkind: Service\nmetadata: {name: ui}\nspec: {selector: {app: ui}, ports: [{port: 80}]}";
+    let container = "image: ui, env: [{name: API_URL, value: 'https://Notes.acme.io/api'}, \
+                     {name: SMTP_URL, value: 'smtp://mail.acme.io'}]";
     let paths = "http: {paths: [{path: /, backend: {service: {name: ui}}}]}";
     for (kind, spec) in [
         ("Ingress", format!("rules: [{{host: notes.acme.io, {paths}}}]")),
@@ -312,7 +290,7 @@ fn the_public_host_of_the_system_is_no_third_party() {
         ("HTTPRoute", "hostnames: [notes.acme.io], rules: [{backendRefs: [{name: ui}]}]".into()),
         ("VirtualService", "hosts: [notes.acme.io], gateways: [edge], http: [{route: [{destination: {host: ui}}]}]".into()),
     ] {
-        let text = format!("{workload}\n---\napiVersion: v1\nkind: {kind}\nmetadata: {{name: main}}\nspec: {{{spec}}}\n");
+        let text = app("ui", "", container) + &specified(kind, "main", &spec);
         let phrases = ["own public address: API_URL of ui", "!external notes", "external mail"];
         gives(&text, &phrases);
     }

@@ -1,7 +1,7 @@
 //! Traces with the gaps and oddities of real ones: missing parents and kinds, queues, retries and samples.
 
-use super::parsed;
-use crate::{File, Options, import_files};
+use super::{imported, parsed};
+use crate::Options;
 
 /// OTLP for the spans of a trace. Each line has an id, the parent's, a service, a name, a kind, the start and the end
 /// in microseconds, and attributes; `link=` is a link, and `@` marks an attribute of the resource.
@@ -45,9 +45,8 @@ pub fn traces(count: u64, lines: impl Fn(u64) -> String) -> String {
 /// Checks that the remarks and the design of some files have each phrase, except those that begin with `!`.
 #[track_caller]
 fn assert_gives(texts: &[String], phrases: &[&str]) {
-    let file = |(nth, text): (usize, &String)| File::new(format!("{nth}.json"), text.as_str());
-    let files: Vec<File> = texts.iter().enumerate().map(file).collect();
-    let report = import_files(&files, &Options::default(), &|_| None).expect("they are traces");
+    let texts = Vec::from_iter(texts.iter().map(String::as_str));
+    let report = imported(&texts, &Options::default()).expect("they are traces");
     super::assert_phrases(&report, phrases);
     parsed(&report.scenario);
 }

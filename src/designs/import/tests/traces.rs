@@ -233,24 +233,13 @@ fn wrappers_and_duplicates_change_nothing() {
 
 #[test]
 fn zipkin_shares_an_id_between_client_and_server() {
-    let span = |ids: &str, kind: &str, service: &str, start: u32, took: u32, more: &str| {
-        format!(
-            r#"{{"traceId":"a",{ids},"kind":"{kind}","name":"get","timestamp":{start},"duration":{took},
-            "localEndpoint":{{"serviceName":"{service}"}}{more}}}"#
-        )
-    };
-    let (call, query) = (r#""id":"2","parentId":"1""#, r#""id":"3","parentId":"2""#);
-    let spans = [
-        span(r#""id":"1""#, "SERVER", "web", 1_000, 30_000, ""),
-        span(call, "CLIENT", "web", 2_000, 22_000, ""),
-        span(call, "SERVER", "cart", 3_000, 20_000, r#","shared":true"#),
-        span(query, "CLIENT", "cart", 4_000, 9_000, r#","remoteEndpoint":{"serviceName":"mysql"}"#),
-    ];
-    let text = import(&format!("[[{}]]", spans.join(","))).expect("it is a trace").scenario;
-    assert!(text.contains("work 8ms; cart.get"), "{text}");
-    assert!(text.contains("work 11ms; read mysql"), "{text}");
-    let old = span(call, "", "web", 1, 1, r#","binaryAnnotations":[]"#);
-    assert!(import(&format!("[{old}]")).is_err_and(|it| it.contains("Zipkin's format v1")));
+    let text = zipkin(&[
+        (1, 0, "SERVER", "web", [1, 30], ""),
+        (2, 1, "CLIENT", "web", [2, 22], ""),
+        (2, 1, "SERVER", "cart", [3, 20], r#","shared":true"#),
+        (3, 2, "CLIENT", "cart", [4, 9], r#","remoteEndpoint":{"serviceName":"mysql"}"#),
+    ]);
+    assert_has(&text, &["work 8ms; cart.get", "work 11ms; read mysql"]);
 }
 
 #[test]
@@ -311,7 +300,7 @@ fn zipkin(spans: &[ZipkinSpan]) -> String {
             "timestamp":1{start:06}000{duration},"localEndpoint":{{"serviceName":"{service}"}}{more}}}"#
         )
     });
-    let text = format!("[{}]", spans.collect::<Vec<_>>().join(","));
+    let text = format!("[[{}]]", spans.collect::<Vec<_>>().join(","));
     let imported = import(&text).expect("it is a trace");
     parsed(&imported.scenario);
     imported.scenario + &imported.remarks.join("\n")

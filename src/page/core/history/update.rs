@@ -79,14 +79,12 @@ impl Model {
 
 /// The corresponding edit for the other pane.
 enum Mirrored {
-    /// The same edit, which does not refer to nodes.
+    /// The same edit: it does not refer to nodes, or the other scenario reads its text by itself.
     Same(Edit),
     /// An action, to be translated to the other scenario's nodes.
     Act(Action),
     /// The same for a partition, with the index of the side that was moved.
     Move(Action, usize),
-    /// A text that stands for several actions, such as a deploy. The other scenario reads it by itself.
-    Several(String),
     /// Remove the counterpart of this action.
     Remove(Timed),
 }
@@ -107,7 +105,8 @@ impl Mirrored {
             Edit::ActFromText(text) => match &scenario.read_actions(text).ok()?[..] {
                 [action] if says_isolate(text) => Some(Mirrored::Move(action.clone(), 1)),
                 [action] => Some(Mirrored::Act(action.clone())),
-                _ => Some(Mirrored::Several(text.clone())),
+                // It stands for several actions, such as a deploy.
+                _ => Some(Mirrored::Same(edit.clone())),
             },
             Edit::Remove(index) => {
                 scenario.setup.actions.get(*index).cloned().map(Mirrored::Remove)
@@ -141,7 +140,6 @@ impl Mirrored {
         let counterparts = Counterparts::between(from, &to).map_err(Some)?;
         match self {
             Mirrored::Same(edit) => Ok((edit, None)),
-            Mirrored::Several(text) => Ok((Edit::ActFromText(text), None)),
             Mirrored::Act(Action::Heal(links)) if links.is_empty() => {
                 let heals = other.session.frame().can_heal();
                 heals.then_some((Edit::Act(Action::Heal(links)), None)).ok_or(None)

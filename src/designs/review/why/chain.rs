@@ -82,7 +82,6 @@ pub fn explanation(case: &Case, diagnosis: &Diagnosis, test: Option<Test>) -> Ex
         at: *at,
         block: site.block,
         edge: site.edge.and_then(|edge| case.system.architecture.edge_between(edge.from, edge.to)),
-        node: site.node,
         text: phrase.text(),
         detail: phrase.details(),
     });
@@ -152,14 +151,12 @@ fn faults(case: &Case, diagnosis: &Diagnosis) -> Vec<Draft> {
             if is_forward { Edge { from, to } } else { Edge { from: to, to: from } }
         });
 
-        let node = nodes.iter().copied().find(|node| system.block_of(*node) == block);
-
         let mut phrase = writer.fault(fault, &case.scenario);
         phrase.notes.extend((index > 0).then(|| writer.also_needed(case.causes.len() - FAULTS)));
         let is_cause = index == 0 && matches!(diagnosis.cause, Cause::Fault(_));
         Draft {
             at: fault.at,
-            site: Site { mechanism: Mechanism::Fault, block, edge, node },
+            site: Site { mechanism: Mechanism::Fault, block, edge, node: None },
             phrase,
             is_cause,
         }
@@ -211,10 +208,9 @@ fn violation(case: &Case, diagnosis: &Diagnosis) -> Draft {
         .map(|finding| &finding.evidence)
         .find(|evidence| is_remark(evidence));
     let block = victim(case);
-    let node = case.symptom.node.filter(|node| case.system.block_of(*node) == block);
     Draft {
         at: case.symptom.at,
-        site: Site { mechanism: Mechanism::Violation, block, edge: None, node },
+        site: Site { mechanism: Mechanism::Violation, block, edge: None, node: None },
         phrase: writer.violation(case, diagnosis.has_witness, remark),
         is_cause: false,
     }

@@ -41,9 +41,9 @@ pub mod traces;
 pub mod waterfall;
 pub mod words;
 
-use kernel::ids::NodeId;
 use kernel::time::Time;
 use scenario::Scenario;
+use serde::{Deserialize, Serialize};
 
 use crate::trial;
 use case::Case;
@@ -54,7 +54,7 @@ use removal::{Premise, Removal};
 pub(crate) use system::System;
 
 /// The causes of a broken promise, in order. The last step is the violation.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Chain {
     /// The index of the property that is broken.
     pub property: usize,
@@ -65,21 +65,26 @@ pub struct Chain {
 }
 
 /// A step of a chain.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Step {
     /// When it began.
+    #[serde(with = "TimeDef")]
     pub at: Time,
     /// The index of the block at which it happened.
     pub block: usize,
     /// The index of the edge that it is about, if any.
     pub edge: Option<usize>,
-    /// The replica of that block that it is about, if any.
-    pub node: Option<NodeId>,
     /// What happened, with its figure, in one sentence.
     pub text: String,
     /// A second sentence with what made it possible; it may be empty.
     pub detail: String,
 }
+
+/// Serde's remote definition of a time, since the kernel does not depend on serde.
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Time")]
+#[repr(C, packed(4))] // Like `Time`, whose field cannot be borrowed.
+struct TimeDef(u64);
 
 /// A chain with its evidence.
 #[derive(Clone, Debug, PartialEq)]

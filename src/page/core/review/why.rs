@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::pane::Pane;
 use crate::panes::Panes;
 use crate::review::crew::Crew;
-use crate::review::work::{FlatChain, bare, explain, unflatten};
+use crate::review::work::{bare, explain};
 use kernel::time::Time;
 use review::why::Chain;
 use review::{Trial, Work};
@@ -62,11 +62,6 @@ pub struct Question {
 }
 
 impl Question {
-    /// The run that it is about.
-    pub fn run(&self) -> Scenario {
-        bare(&self.scenario, self.until)
-    }
-
     /// Whether the pane's run is known beyond the time up to which nothing broke.
     fn is_overtaken(&self, pane: &Pane) -> bool {
         matches!(self.answer, Some(None)) && pane.session.known_until() > self.until
@@ -143,13 +138,13 @@ impl Questions {
 impl Work for Questions {
     /// The property to explain, if not the one that breaks first.
     type Order = Option<usize>;
-    type Outcome = Option<FlatChain>;
+    type Outcome = Option<Chain>;
     type Error = String;
 
     fn next(&mut self) -> Option<Trial<Self::Order>> {
         let question = self.list.iter().find(|question| question.answer.is_none())?;
         self.asked = Some(question.ticket);
-        let scenario = Arc::new(question.run());
+        let scenario = Arc::new(bare(&question.scenario, question.until));
         Some(Trial { id: question.ticket, order: question.property, scenario })
     }
 
@@ -160,7 +155,7 @@ impl Work for Questions {
     fn accept(&mut self, ticket: usize, chain: Self::Outcome) -> Result<(), String> {
         self.asked = None;
         if let Some(question) = self.list.iter_mut().find(|question| question.ticket == ticket) {
-            question.answer = Some(chain.map(unflatten).map(Rc::new));
+            question.answer = Some(chain.map(Rc::new));
         }
         Ok(())
     }

@@ -2,11 +2,10 @@
 
 use std::fmt::Display;
 
-use kernel::ids::NodeId;
 use kernel::time::Time;
 use review::decision_table::DecisionTable;
 use review::stages::Review;
-use review::why::{Chain, Step};
+use review::why::Chain;
 use review::{Trial, Work, capacity, fix, trial};
 use scenario::Scenario;
 use serde::Serialize;
@@ -16,10 +15,6 @@ use crate::workers::messages::Request;
 use crate::workers::pool::Job;
 
 const UNREADABLE: &str = "The page and a worker could not read each other’s messages.";
-
-/// A chain as plain values: its property, its cause, and its steps.
-pub type FlatChain = (usize, String, Vec<FlatStep>);
-type FlatStep = (u64, usize, Option<usize>, Option<u16>, String, String);
 
 /// The request that has a worker carry out a trial of a job.
 pub fn request(job: Job, trial: &Trial<impl Serialize>) -> Request {
@@ -50,34 +45,14 @@ where
 
 /// The chain of a promise that breaks within the run: of the wanted one, or else of the one that breaks first. Recovery that
 /// is still pending at the end has none.
-pub fn explain(scenario: &Scenario, wanted: Option<usize>) -> Result<Option<FlatChain>, String> {
+pub fn explain(scenario: &Scenario, wanted: Option<usize>) -> Result<Option<Chain>, String> {
     let mut sim = trial::start(scenario, scenario.setup.seed)?;
     // A run that reaches a limit is checked up to there.
     let _ = sim.seek(scenario.until);
     let broken = trial::broken_in_order(&trial::verdicts(sim.as_ref()));
     let property = wanted.filter(|wanted| broken.contains(wanted)).or(broken.first().copied());
     let Some(property) = property else { return Ok(None) };
-    Ok(review::why::explanation(scenario, property)?.map(review::why::confirmed_chain).map(flatten))
-}
-
-fn flatten(chain: Chain) -> FlatChain {
-    let steps = chain.steps.into_iter().map(|Step { at, block, edge, node, text, detail }| {
-        (at.0, block, edge, node.map(|node| node.0), text, detail)
-    });
-    (chain.property, chain.cause, steps.collect())
-}
-
-/// The chain that has travelled.
-pub fn unflatten((property, cause, steps): FlatChain) -> Chain {
-    let step = |(at, block, edge, node, text, detail): FlatStep| Step {
-        at: Time(at),
-        block,
-        edge,
-        node: node.map(NodeId),
-        text,
-        detail,
-    };
-    Chain { property, cause, steps: steps.into_iter().map(step).collect() }
+    Ok(review::why::explanation(scenario, property)?.map(review::why::confirmed_chain))
 }
 
 fn write(value: &impl Serialize) -> String {

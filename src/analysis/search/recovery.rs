@@ -9,6 +9,7 @@ use kernel::time::{Duration, Time};
 use run::Sim;
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::Scenario;
+use serde::{Deserialize, Serialize};
 
 /// The outcome of a run after its last fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,7 +23,7 @@ pub enum Recovery {
 }
 
 /// The outcomes of a scenario under many seeds.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Recoveries {
     /// The number of seeds.
     pub seeds: u64,

@@ -136,7 +136,7 @@ pub enum Response {
         text: String,
     },
     /// It has repeated a run with all the seeds, with these outcomes.
-    Reran(#[serde(with = "remote::RecoveriesDef")] Recoveries),
+    Reran(Recoveries),
     /// It has charted some more runs, or is in the middle of one.
     Charted {
         /// The finished runs.

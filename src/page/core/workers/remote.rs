@@ -1,23 +1,13 @@
-//! Serde's remote definitions for the library's types in messages. Deriving on the types themselves would make
-//! their encoding a part of the public API.
+//! Serde's remote definitions for the types in messages whose crates do not depend on serde.
 
 use compare::measured::Summary;
 use kernel::time::Time;
-use search::recovery::Recoveries;
 use serde::{Deserialize, Serialize};
 
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Time")]
 #[repr(C, packed(4))] // Like `Time`, whose field cannot be borrowed.
 pub struct TimeDef(u64);
-
-#[derive(Serialize, Deserialize)]
-#[serde(remote = "Recoveries")]
-pub struct RecoveriesDef {
-    seeds: u64,
-    unharmed: u64,
-    recovered: u64,
-}
 
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Summary")]

@@ -22,13 +22,13 @@ pub fn limit_error(name: &str, reason: &str) -> String {
     format!("{name}: {reason}; --records N raises it")
 }
 
-/// The end of the run: the flag's, or else the scenario's.
-pub fn end(flag: &str, value: Option<&str>, scenario: &Scenario) -> Result<End, Failure> {
+/// The end of the run: that of `--until`, or else the scenario's.
+pub fn end(value: Option<&str>, scenario: &Scenario) -> Result<End, Failure> {
     match value {
         None => Ok(scenario.end()),
         Some(text) => {
             let end = scenario.read_end(text);
-            Ok(end.map_err(|mistake| format!("{flag}: {}", mistake.message))?)
+            Ok(end.map_err(|mistake| format!("--until: {}", mistake.message))?)
         }
     }
 }

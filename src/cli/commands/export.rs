@@ -215,7 +215,7 @@ impl Window {
             );
         }
         let from = from.unwrap_or(Time::ZERO);
-        let end = runs::end("--until", args.until.as_deref(), scenario)?;
+        let end = runs::end(args.until.as_deref(), scenario)?;
         if from > end.until {
             return Err(format!("{from} is after the end of the run at {}", end.until).into());
         }

@@ -213,7 +213,7 @@ fn run_to_end(
     task: &Task,
 ) -> Result<(ComparedRun, Box<dyn Sim>), Failure> {
     let mut sim = runs::start(args.limit, &scenario, &name, false)?;
-    let end = runs::end("--until", args.until.as_deref(), &scenario)?;
+    let end = runs::end(args.until.as_deref(), &scenario)?;
     reach(&end, sim.as_mut(), task).map_err(|reason| runs::limit_error(&name, &reason))?;
     let until = sim.now();
     Ok((ComparedRun { name, scenario, until }, sim))

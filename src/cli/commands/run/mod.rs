@@ -34,7 +34,7 @@ pub fn run(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     }
     let source = args.set.read(&args.scenario, cx)?;
     let (name, scenario) = source.scenario(source::branch(&source, args.branch.as_deref(), cx)?);
-    let end = end("--until", args.until.as_deref(), scenario)?;
+    let end = end(args.until.as_deref(), scenario)?;
     if let Some(seeds) = args.seeds.clone() {
         let seeds = args.shard.unwrap_or(Shard::WHOLE).of(seeds);
         return seeds::run(args, seeds, &name, scenario, end, cx);

@@ -53,7 +53,7 @@ pub const FORTH: &str = "M9 3l5 5l-5 5M14 8H2";
 pub const FLAG: &str = "M3.5 14.5V2M3.5 2.5h8.5l-2 3l2 3H3.5";
 /// An overview: a grid.
 pub const GRID: &str = "M2.5 2.5h4.5v4.5H2.5ZM9 2.5h4.5v4.5H9ZM2.5 9h4.5v4.5H2.5ZM9 9h4.5v4.5H9Z";
-/// Full screen.
+/// Full screen, or show everything: the corners of a frame.
 pub const FULL: &str = "M2.5 6V2.5H6M10 2.5h3.5V6M13.5 10v3.5H10M6 13.5H2.5V10";
 /// Close.
 pub const CLOSE: &str = "M3.5 3.5l9 9M12.5 3.5l-9 9";
@@ -63,8 +63,6 @@ pub const PLUS: &str = "M8 3v10M3 8h10";
 pub const MINUS: &str = "M3 8h10";
 /// Fit into the available space.
 pub const FIT: &str = "M2 3v10M14 3v10M5 8h6M7 6L5 8l2 2M9 6l2 2l-2 2";
-/// Show everything: the corners of a frame.
-pub const ALL: &str = "M2.5 6V2.5H6M10 2.5h3.5V6M13.5 10v3.5H10M6 13.5H2.5V10";
 /// Previous interesting moment: a chevron.
 pub const MOMENT_BEFORE: &str = "M10 3.5L5.5 8L10 12.5";
 /// Next interesting moment: a chevron.

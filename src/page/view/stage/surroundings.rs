@@ -144,7 +144,7 @@ fn zoom_buttons(fits: bool, run: &Callback<Command>) -> Html {
                     onclick={look(StageCommand::ZoomIn(false))}>{ icon(icons::MINUS) }</button>
                 <button type="button" class="button plain" aria-label="Fit" disabled={fits}
                     title="Show the whole stage (0)"
-                    onclick={look(StageCommand::Fit)}>{ icon(icons::ALL) }</button>
+                    onclick={look(StageCommand::Fit)}>{ icon(icons::FULL) }</button>
                 <button type="button" class="button plain" aria-label="Zoom in" title={format!("Zoom in (+), or {} + scroll", platform::command_key())}
                     onclick={look(StageCommand::ZoomIn(true))}>{ icon(icons::PLUS) }</button>
             </div>
@@ -177,7 +177,7 @@ impl MemoView for Tools {
             <div class="network-tools">
                 if self.offers_fit {
                     <button type="button" class="button" aria-label="Fit" title="Show the whole stage (0)"
-                        onclick={run.reform(|_| Command::Stage(StageCommand::Fit))}>{ icon(icons::ALL) }</button>
+                        onclick={run.reform(|_| Command::Stage(StageCommand::Fit))}>{ icon(icons::FULL) }</button>
                 }
                 <button type="button" class="button heal" disabled={!self.heals} aria-label="Heal" title="Heal all (H)"
                     onclick={run.reform(|_| Command::Heal)}>

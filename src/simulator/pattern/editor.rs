@@ -14,8 +14,6 @@ use kernel::time::Duration;
 pub struct Editor {
     /// What can be added: the keyword, and what it is in a few words.
     pub kinds: &'static [(&'static str, &'static str)],
-    /// A small design to begin with.
-    pub blank: &'static str,
     /// What can be changed at a part; `None` if there is no such part.
     pub form: fn(&[&str], &Part) -> Option<Form>,
     /// The blocks that a block could call, by its name.

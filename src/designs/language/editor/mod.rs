@@ -45,7 +45,6 @@ pub static EDITOR: Editor = Editor {
         ("balancer", "spreads calls over replicas"),
         ("load", "sends requests"),
     ],
-    blank: "load users open 20/s\n  do api.ask\nservice api\n  on ask: work 5ms\nedge users -> api timeout=2s\n",
     form: |lines, part| {
         let tree = &mut read(lines).ok()?;
         let mut form = forms::form(tree, part)?;

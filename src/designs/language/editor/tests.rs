@@ -17,6 +17,8 @@ edge api -> bank timeout=1s
 promise sold at most once
 promise users answered within 1s for 99%";
 
+pub(super) const BLANK: &str = "load users open 20/s\n  do api.ask\nservice api\n  on ask: work 5ms\nedge users -> api timeout=2s\n";
+
 pub(super) const BANK: &str = "\
 region eu zones=2
 # Who pays
@@ -315,7 +317,7 @@ fn any_changes_in_any_order_leave_a_design() {
 
 #[test]
 fn the_blank_design_is_canonical() {
-    assert_eq!(changed(EDITOR.blank, &Change::Load(100)).as_deref(), Ok(EDITOR.blank.trim_end()));
+    assert_eq!(changed(BLANK, &Change::Load(100)).as_deref(), Ok(BLANK.trim_end()));
     assert_eq!(bank(Change::Load(100)), BANK);
 }
 

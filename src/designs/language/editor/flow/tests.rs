@@ -6,8 +6,8 @@ use kernel::ids::Seed;
 use kernel::rng::{Purpose, Rng};
 
 use super::{address, block_controls, edit, editable_flow, flows};
-use crate::editor::tests::BANK;
-use crate::editor::{EDITOR, graph, read};
+use crate::editor::tests::{BANK, BLANK};
+use crate::editor::{graph, read};
 use crate::flow::{
     Control, FieldTarget, Flow, FlowEdit, FlowStep, RequestId, StepField, StepId, StepOption,
 };
@@ -27,7 +27,7 @@ impl Canvas {
     }
 
     fn blank(request: &str) -> Canvas {
-        let mut canvas = Canvas::of(EDITOR.blank);
+        let mut canvas = Canvas::of(BLANK);
         canvas.apply(FlowEdit::RenameRequest(canvas.request.clone(), request.into()));
         canvas
     }

@@ -25,6 +25,7 @@ use crate::request::Dangers;
 use crate::review::Review;
 use crate::review::command::ReviewCommand;
 use crate::search::panel::SearchPanel;
+use crate::share::link::Opened;
 use crate::share::{SHARE_DIALOG, Sharing};
 use crate::shared::{ByAddress, readable};
 use crate::snapshot::LatestSnapshot;
@@ -180,7 +181,8 @@ impl Model {
 
     /// A page that shows `startup`, with the stored settings.
     pub fn new(startup: Startup, stored: &[Entry], browser: Browser) -> Model {
-        let Startup { session, selection, playing, linked, notices, stamp, .. } = startup;
+        let Startup { opened, playing, linked, .. } = startup;
+        let Opened { session, selection, warnings, stamp, .. } = opened;
         let setting = |key: &str| entry::find(stored, key);
         let mut timeline = TimelineState::read(setting(settings::TIMELINE).unwrap_or_default());
         // An embedded page has no button to unfold it.
@@ -201,7 +203,7 @@ impl Model {
             panels: Panels::read(stored),
             events: EventTable::default(),
             announced: Announced::default(),
-            notices: Notices::new(notices),
+            notices: Notices::new(warnings),
             sharing: Sharing::new(linked),
             whatif: WhatIf::default(),
             notes: Notes::new(setting(settings::AUTHOR).unwrap_or_default()),

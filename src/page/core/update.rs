@@ -383,21 +383,22 @@ impl Model {
 
     /// Opens another scenario. The previous one stays saved.
     pub fn replace_scenario(&mut self, startup: Startup) {
+        let opened = startup.opened;
         self.leave();
         self.panels.forget_views();
         let closed = self.close_other_pane();
         let pane = self.panes.active_mut();
         let left_document = pane.session.document_id();
-        let before = pane.take(startup.session, startup.selection, startup.stamp);
+        let before = pane.take(opened.session, opened.selection, opened.stamp);
         let change = before.map(|it| (pane.id(), it)).into_iter().collect();
         self.history.record(change);
-        if closed.is_some() || startup.beside.is_some() {
+        if closed.is_some() || opened.beside.is_some() {
             self.set_aside(left_document, closed);
         }
-        startup.beside.into_iter().for_each(|it| self.add_second_pane(it));
-        self.notices = Notices::new(startup.notices);
+        opened.beside.into_iter().for_each(|it| self.add_second_pane(it));
+        self.notices = Notices::new(opened.warnings);
         self.sharing.set_linked(startup.linked);
-        self.resume(startup.context);
+        self.resume(opened.context);
         self.menu.retarget(None);
         self.sharing.reset();
         self.emit(Effect::WithdrawFile);

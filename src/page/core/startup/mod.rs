@@ -7,57 +7,29 @@ pub mod opening;
 mod tests;
 pub mod update;
 
-use crate::command::Selection;
 use crate::comparison::SecondPane;
 use crate::notices::Notice;
-use crate::received::Context;
-use crate::session::Session;
 use crate::share::link::Opened;
-use crate::share::stamp::Expected;
 use crate::storage::entry::Entry;
 use crate::storage::{convert, format};
 use kernel::action::Action;
 
 /// What the page opens with.
 pub struct Startup {
-    /// The scenario and its run.
-    pub session: Session,
-    /// What is selected.
-    pub selection: Selection,
+    /// The scenario and its run, with what the user should know.
+    pub opened: Opened,
     /// Whether it plays.
     pub playing: bool,
     /// Whether it came from the address bar.
     pub linked: bool,
-    /// What the user should know.
-    pub notices: Vec<Notice>,
-    /// The digest that was recorded for its moment, if that moment is still being computed.
-    pub stamp: Option<Expected>,
     /// The saved value that it came from, if it is saved.
     pub entry: Option<Entry>,
-    /// The scenario for the second pane of a comparison, if there is one.
-    pub beside: Option<SecondPane>,
-    pub context: Context,
 }
 
 impl Startup {
     /// The opening scenario.
     pub fn first(playing: bool) -> Startup {
-        Startup { playing, ..Startup::paused(opening::session()) }
-    }
-
-    /// A paused session without notices.
-    pub fn paused(session: Session) -> Startup {
-        Startup {
-            session,
-            selection: Selection::Nothing,
-            playing: false,
-            linked: false,
-            notices: Vec::new(),
-            stamp: None,
-            entry: None,
-            beside: None,
-            context: Context::default(),
-        }
+        Startup { opened: Opened::paused(opening::session()), playing, linked: false, entry: None }
     }
 }
 
@@ -85,10 +57,9 @@ pub struct PendingStartup {
 }
 
 /// Opens a link, a file or a saved value.
-pub fn from(opened: Opened) -> Startup {
-    let Opened { session, selection, warnings, stamp, beside, context } = opened;
-    let notices = warnings.into_iter().reduce(Notice::join).into_iter().collect();
-    Startup { selection, notices, stamp, beside, context, ..Startup::paused(session) }
+pub fn from(mut opened: Opened) -> Startup {
+    opened.warnings = opened.warnings.into_iter().reduce(Notice::join).into_iter().collect();
+    Startup { opened, playing: false, linked: false, entry: None }
 }
 
 /// Opens a stored value. Later changes are saved under its key if all of it could be opened.

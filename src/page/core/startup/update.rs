@@ -132,10 +132,10 @@ impl Model {
             .or_else(|| latest(&saved, &mut notices));
         let is_restored = restored.is_some();
         let mut startup = restored.unwrap_or_else(|| Startup::first(!browser.reduced_motion));
-        startup.notices.append(&mut notices);
-        startup.notices.extend((has_just_crashed || passes_over).then(crash_notice));
+        startup.opened.warnings.append(&mut notices);
+        startup.opened.warnings.extend((has_just_crashed || passes_over).then(crash_notice));
         let opening = PendingStartup {
-            beside: startup.beside.take(),
+            beside: startup.opened.beside.take(),
             entry: startup.entry.take(),
             link: sources.fragment.clone().filter(|_| startup.linked),
             gallery: sources.fragment.clone().filter(|fragment| is_address(fragment)),
@@ -145,7 +145,7 @@ impl Model {
             saved,
             early_actions: Vec::new(),
         };
-        let context = std::mem::take(&mut startup.context);
+        let context = std::mem::take(&mut startup.opened.context);
         let mut model = Model::new(startup, &stored, browser);
         model.resume(context);
         if let Some(fragment) = sources.link().filter(|_| !passes_over && !opening.has_bad_link) {

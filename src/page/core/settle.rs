@@ -6,6 +6,7 @@
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::pane::Pane;
+use crate::startup::first_visit;
 
 /// Settles the model after a command or a change from outside, and returns the effects for the browser. `changed` says
 /// whether that change alone needs a render.
@@ -13,7 +14,7 @@ pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
     let has_followed = model.follow_change(is_frame);
     let is_seeking = model.is_seeking();
     let needs_render = changed || has_followed || !is_seeking && model.has_stale_account();
-    let is_moving = is_seeking || model.is_moving();
+    let is_moving = is_seeking || first_visit::moves(model) || model.other_moves();
 
     // While the cursor moves, animation frames take their own snapshots.
     if needs_render && !(is_frame && (model.playback.is_playing() || is_seeking)) {
@@ -66,14 +67,6 @@ impl Model {
         }
         // Only the script of the captions tells the user's faults from those of the story.
         changed | self.follow_whatif()
-    }
-
-    fn is_moving(&self) -> bool {
-        let pane = self.panes.active();
-        self.playback.is_playing()
-            || pane.picture.is_gliding()
-            || pane.gestures.is_waiting()
-            || self.other_moves()
     }
 
     /// Whether some work goes on in portions, one in each animation frame.

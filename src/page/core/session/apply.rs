@@ -67,7 +67,7 @@ impl Version {
             Edit::Note(edit) => {
                 let branch = next.branch;
                 next.change(|it| edit.make(it, branch))?;
-                if next.set_aside_captions() {
+                if next.set_aside(captions::remove_overtaken) {
                     return Err(
                         "The story says exactly this about another run: use other words".into()
                     );

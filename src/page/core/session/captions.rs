@@ -4,15 +4,11 @@
 
 use crate::session::Version;
 use scenario::Scenario;
-use scenario::captions::{self, Caption};
+use scenario::captions::Caption;
 use std::rc::Rc;
 
 impl Version {
-    /// Sets aside the captions that do not hold in their branch; true if there were any.
-    pub(super) fn set_aside_captions(&mut self) -> bool {
-        self.set_aside(captions::remove_overtaken)
-    }
-
+    /// Sets aside the captions that `remove` takes out of the document; true if there were any.
     pub(super) fn set_aside(&mut self, remove: fn(&mut Scenario) -> Vec<Caption>) -> bool {
         let mut document = Scenario::clone(&self.document);
         let removed = remove(&mut document);

@@ -124,12 +124,11 @@ pub fn saved(mut stored: Vec<Entry>) -> Vec<Entry> {
 
 /// Describes an age in a few words.
 pub fn ago(ms: u64) -> String {
-    const NAMES: [(&str, u64); 4] = [("day", 1_440), ("hour", 60), ("minute", 1), ("", 0)];
+    const UNITS: [(&str, u64); 3] = [("day", 1_440), ("hour", 60), ("minute", 1)];
     let minutes = ms / 60_000;
-    let (name, per) = NAMES[NAMES.iter().position(|(_, per)| minutes >= *per).unwrap_or(3)];
-    match minutes.checked_div(per) {
+    match UNITS.into_iter().find(|(_, per)| minutes >= *per) {
         None => "just now".into(),
-        Some(count) => format!("{} ago", prose::count(count, name)),
+        Some((name, per)) => format!("{} ago", prose::count(minutes / per, name)),
     }
 }
 

@@ -71,16 +71,18 @@ impl Pane {
             self.gestures.look_at(diagram.middle(wanted.first().copied()), zoom);
         }
         let frame = Rc::clone(self.session.frame());
+        // A search dims the diagram in its own way.
+        let flow = self.flow.as_deref().filter(|_| focus.is_empty());
+        let sequence = self.request.shown().filter(|_| shows_request && flow.is_none());
         let overlay = Overlay {
             verdicts: &verdicts,
             focus: &focus,
             unfolded: diagram.unfolded.and_then(|it| diagram.card_of(it)),
             has_messages: has_messages && !is_on_canvas,
             is_drawing: is_on_canvas,
+            has_numbers: sequence.is_some_and(|sequence| sequence.fate.is_some()),
         };
         let readings = Readings::of(&diagram.architecture, self.session.sim(), &frame);
-        // A search dims the diagram in its own way.
-        let flow = self.flow.as_deref().filter(|_| focus.is_empty());
         let path = flow.map(|flow| RequestPath::of(flow, &diagram.architecture));
         let mut items = scene::draw_request(
             &diagram.plan,
@@ -99,9 +101,7 @@ impl Pane {
             },
             path.as_ref(),
         );
-        if let Some(path) = &path {
-            items.push(self.diagram.step_labels.draw(path, &diagram.plan, &items));
-        } else if let Some(sequence) = self.request.shown().filter(|_| shows_request) {
+        if let Some(sequence) = sequence {
             items.push(calls::draw(&diagram.plan, sequence, Time::NEVER, &items));
         }
         diagram.items = items.into_iter().map(Rc::new).collect();

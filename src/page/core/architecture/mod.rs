@@ -27,7 +27,6 @@ use std::rc::Rc;
 use view::architecture::details::Details;
 use view::architecture::gesture::{self, Grip};
 use view::architecture::plan::{Folding, LEGIBLE, Layout, Plan, Route, used_area};
-use view::architecture::request::StepLabels;
 use view::architecture::scene::{Item, Subject};
 use view::geometry::{Point, Rect};
 use view::layout::DragTarget;
@@ -55,7 +54,6 @@ struct Planned {
 #[derive(Default)]
 pub struct PaneDiagram {
     drawn: Option<Diagram>,
-    step_labels: StepLabels,
 }
 
 readable!(PaneDiagram.drawn: Option<Diagram>);

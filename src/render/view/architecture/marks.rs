@@ -41,33 +41,23 @@ impl Badge {
     }
 }
 
-/// What a number counts. Each series has its own shape, so colour is not needed to tell them apart.
-#[derive(Clone, Copy)]
-pub(super) enum Series {
-    /// The steps of a request, in circles.
-    Steps,
-    /// The findings of a review, in squares.
-    Findings,
-}
-
-impl Series {
-    const HEIGHT: f64 = 19.0;
+/// The numbers of findings in squares along the top of a card, as many as fit.
+pub(super) fn numbers(card: Rect, findings: &[&Badge]) -> Vec<Element> {
+    const SIDE: f64 = 19.0;
     const FONT: Font = Font::bold(12.0);
 
-    pub(super) fn width(self, number: usize) -> f64 {
-        (Self::FONT.width(&number.to_string()) + 8.0).floor().max(Self::HEIGHT)
+    let (mut left, mut elements) = (card.left - 9.0, Vec::new());
+    for badge in findings {
+        let digits = badge.number.to_string();
+        let width = (FONT.width(&digits) + 8.0).floor().max(SIDE);
+        let area = Rect::around(point(left + (width + 1.0) / 2.0, card.top - 2.0), width, SIDE);
+        left += width + 1.0;
+        if left <= card.right {
+            let square = Path::rounded(area, 3.0).filled(badge.colour()).stroked(Colour::Card, 1.5);
+            elements.extend([square.into(), FONT.centre(&digits, area, Colour::Card).into()]);
+        }
     }
-
-    /// The badge of a number, around a point.
-    pub(super) fn badge(self, number: usize, at: Point, colour: Colour) -> [Element; 2] {
-        let area = Rect::around(at, self.width(number), Self::HEIGHT);
-        let outline = match self {
-            Series::Steps => Path::rounded(area, Self::HEIGHT),
-            Series::Findings => Path::rounded(area, 3.0),
-        };
-        let digits = Self::FONT.centre(&number.to_string(), area, Colour::Card);
-        [outline.filled(colour).stroked(Colour::Card, 1.5).into(), digits.into()]
-    }
+    elements
 }
 
 pub(super) fn pill_width(text: &str) -> f64 {

@@ -11,7 +11,6 @@ pub mod details;
 mod facts;
 mod flows;
 pub mod gesture;
-mod labels;
 mod line;
 pub mod marks;
 mod messages;

@@ -96,6 +96,18 @@ impl Traffic {
         Traffic { headline, notes, per_second: 0.0, is_dashed, is_unwell: false, is_cut: false }
     }
 
+    /// Puts the steps of a request in the place of its words.
+    pub(super) fn tell(&mut self, mut steps: Vec<Metric>) {
+        self.headline =
+            if steps.is_empty() { Metric::quiet(String::new()) } else { steps.remove(0) };
+        self.notes = steps;
+    }
+
+    /// Whether a note warns of a risk or of trouble.
+    pub(super) fn has_warning(&self) -> bool {
+        self.notes.iter().any(|note| note.colour == Colour::Amber || note.is_trouble())
+    }
+
     /// All that it says, for those who do not see the label.
     pub(super) fn words(&self) -> Vec<String> {
         let metrics = [&self.headline].into_iter().chain(&self.notes);

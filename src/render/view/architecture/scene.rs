@@ -9,7 +9,7 @@ use super::details::{Assumption, Details};
 use super::facts::{self, Facts};
 use super::flows::{self, Flow};
 use super::gesture::Grip;
-use super::marks::{self, Badge, Marks, Series};
+use super::marks::{self, Badge, Marks};
 use super::messages;
 use super::plan::{Card, Frame, Plan};
 use super::readings::Readings;
@@ -68,6 +68,8 @@ pub struct Overlay<'a> {
     pub has_messages: bool,
     /// Whether the design is shown without what its run has measured.
     pub is_drawing: bool,
+    /// Whether the numbers of a harmed request are drawn on it, so that healthy routes need no label.
+    pub has_numbers: bool,
 }
 
 /// The items of a moment, from the structure of the design alone.
@@ -337,11 +339,17 @@ impl Scene<'_> {
             ..Item::new(subject, description, area, elements)
         };
         let arrow = route::arrow(flow, &traffic, colour, self.plan.density);
-        // The steps of a request take the place of the metrics, unless these show trouble.
-        let is_covered = self.request.is_some() && colour != Colour::Fault;
+        // The steps or the numbers of a request take the place of the metrics, unless these show trouble.
+        let is_calm = colour != Colour::Fault;
+        if let Some(path) = self.request.filter(|_| is_calm) {
+            traffic.tell(path.steps(route));
+        } else if is_calm && self.overlay.has_numbers && !traffic.has_warning() {
+            traffic.tell(Vec::new());
+        }
 
-        let spelled = assumed.filter(|_| self.details.has_few_assumptions());
-        let has_metrics = !is_covered && signs.pills.is_empty();
+        let spelled =
+            assumed.filter(|_| self.details.has_few_assumptions() && self.request.is_none());
+        let has_metrics = signs.pills.is_empty();
         let mut label =
             if has_metrics { route::label(route, &traffic, spelled) } else { Vec::new() };
         label.retain(|element| match element {
@@ -381,17 +389,13 @@ impl Scene<'_> {
             findings.filter(|badge| self.is_first_card(index, badge.block)).collect();
         words.extend(findings.iter().map(|badge| format!("finding {}", badge.number)));
 
-        let lit = self.request.filter(|path| path.reaches(card));
-        let steps = lit.map_or(Vec::new(), |path| path.steps_within(card));
-        words.extend(steps.iter().map(|number| format!("step {number}")));
-
         let colour = match verdict {
             Some(_) => Colour::Violation,
             None if facts.is_unwell || !facts.faults.is_empty() => Colour::Fault,
-            None if lit.is_some() => Colour::Busy,
+            None if self.request.is_some_and(|path| path.reaches(card)) => Colour::Busy,
             None => findings.first().map_or(Colour::Quiet, |badge| badge.colour()),
         };
-        let mut badges = self.numbers(index, &steps, &findings);
+        let mut badges = marks::numbers(card.area, &findings);
 
         let limits = self.marks.bottleneck.is_some_and(|block| self.is_first_card(index, block));
         words.extend(limits.then(|| BOTTLENECK.to_string()));
@@ -412,35 +416,6 @@ impl Scene<'_> {
     /// A block that is in several regions has its marks on its first card.
     fn is_first_card(&self, card: usize, block: usize) -> bool {
         self.plan.cards.iter().position(|card| card.blocks.contains(&block)) == Some(card)
-    }
-
-    /// The numbers of a request's steps and of findings along the top of a card, as many as fit.
-    fn numbers(&self, card: usize, steps: &[usize], findings: &[&Badge]) -> Vec<Element> {
-        let area = self.plan.cards[card].area;
-        let mut left = area.left - 9.0;
-        let mut elements = Vec::new();
-        let mut add = |series: Series, number, colour, gap: f64| {
-            left += gap;
-            let width = series.width(number) + 1.0;
-            if left + width <= area.right {
-                elements.extend(series.badge(
-                    number,
-                    point(left + width / 2.0, area.top - 2.0),
-                    colour,
-                ));
-            }
-            left += width;
-        };
-
-        for number in steps {
-            add(Series::Steps, *number, Colour::Busy, 0.0);
-        }
-        // The room of one badge keeps two series from reading as one.
-        let mut gap = if steps.is_empty() { 0.0 } else { Series::Steps.width(1) };
-        for badge in findings {
-            add(Series::Findings, badge.number, badge.colour(), std::mem::take(&mut gap));
-        }
-        elements
     }
 
     /// The label on the bottom side of a card: its faults, or that it limits the capacity, or what is assumed of it.

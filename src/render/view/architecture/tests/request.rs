@@ -3,7 +3,7 @@
 use language::Toolkit;
 
 use super::*;
-use crate::architecture::request::{RequestPath, StepLabels};
+use crate::architecture::request::RequestPath;
 
 const BOOKING: &str = "faultline 3
 pattern design
@@ -31,8 +31,8 @@ fn booking() -> Scenario {
     Scenario::parse(BOOKING, catalogue::ALL).expect("a scenario")
 }
 
-/// The items with one request chosen. The last one has the labels.
-fn lit(request: usize, labels: &mut StepLabels) -> Vec<Item> {
+/// The items with one request chosen.
+fn lit(request: usize) -> Vec<Item> {
     let scenario = booking();
     let lines: Vec<&str> = scenario.setup.statements.iter().map(String::as_str).collect();
     let flows = (Toolkit::of(scenario.pattern).expect("a design").flows)(&lines);
@@ -41,10 +41,7 @@ fn lit(request: usize, labels: &mut StepLabels) -> Vec<Item> {
     let frame = sim.frame();
     let readings = Readings::of(&architecture, &*sim, &frame);
     let path = RequestPath::of(&flows[request], &architecture);
-    let mut items =
-        scene::draw_request(&plan, &readings, &details, &Overlay::default(), &marks, Some(&path));
-    items.push(labels.draw(&path, &plan, &items));
-    items
+    scene::draw_request(&plan, &readings, &details, &Overlay::default(), &marks, Some(&path))
 }
 
 /// The sorted names of some cards and routes.
@@ -57,7 +54,7 @@ fn names(items: &[Item], is_wanted: fn(&&Item) -> bool) -> Vec<&str> {
 
 #[test]
 fn the_rest_is_faint_and_fallbacks_and_events_are_dashed() {
-    let items = lit(1, &mut StepLabels::default());
+    let items = lit(1);
     assert_eq!(
         names(&items, |item| item.is_faint),
         ["bank", "booking to bank", "booking to map", "map"]
@@ -70,14 +67,14 @@ fn the_rest_is_faint_and_fallbacks_and_events_are_dashed() {
 }
 
 #[test]
-fn work_is_numbered_on_its_card_and_calls_on_their_routes() {
-    let mut labels = StepLabels::default();
-    let words = |items: &[Item]| written(&items[items.len() - 1]).replace('|', " ");
-    assert_eq!(words(&lit(0, &mut labels)), "browse 1 read");
-
-    let items = lit(1, &mut labels);
-    assert_eq!(words(&items), "buy 2 write 3 charge 3 if cards fails 4 publish sold");
-    assert_eq!(names(&items, |item| written(item).ends_with("|1")), ["booking"]);
+fn calls_are_numbered_on_their_routes() {
+    let labels = |request| {
+        let items = lit(request);
+        let labels = items.iter().filter(|item| item.subject == scene::Subject::Annotation);
+        Vec::from_iter(labels.map(written).filter(|words| !words.is_empty()))
+    };
+    assert_eq!(labels(0), ["browse", "1 read"]);
+    assert_eq!(labels(1), ["buy", "2 write", "3 charge", "3 if cards fails", "4 publish sold"]);
 }
 
 #[test]

@@ -257,17 +257,21 @@ impl List<'_> {
     }
 }
 
-/// Formats it as `get t shows 1 2`. Of a long list, only the end is shown.
+/// Formats it as `a read of t shows [1, 2]`. Of a long list, only the end is shown.
 impl std::fmt::Display for List<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} shows", self.read.call)?;
-        let hidden = self.values.len().saturating_sub(SHOWN_VALUES);
-        if self.values.is_empty() {
-            f.write_str(" nothing")?;
-        } else if hidden > 0 {
-            f.write_str(" …")?;
+        match &self.read.call {
+            Call::Read(key) => write!(f, "a read of {key} shows ")?,
+            call => write!(f, "{call} shows ")?,
         }
-        self.values[hidden..].iter().try_for_each(|value| write!(f, " {value}"))
+        let hidden = self.values.len().saturating_sub(SHOWN_VALUES);
+        let shown =
+            Vec::from_iter(self.values[hidden..].iter().map(ToString::to_string)).join(", ");
+        match hidden {
+            _ if shown.is_empty() => f.write_str("nothing"),
+            0 => write!(f, "[{shown}]"),
+            _ => write!(f, "[…, {shown}]"),
+        }
     }
 }
 

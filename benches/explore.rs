@@ -44,13 +44,13 @@ fn two_phase(managers: u8, threads: usize) -> f64 {
 fn raft(steps: u32, threads: usize) -> f64 {
     let text = format!("faultline 1\n{}\n", RAFT.info.miniature);
     let scenario = Scenario::parse(&text, &[RAFT]).expect("it is a scenario");
-    let explore = RAFT.explore.expect("it can be explored");
     let bounds = Bounds { steps, threads, ..Bounds::default() };
     let budget = Budget { crashes: 1, ..Budget::default() };
     let question = ExplorationOptions { budget, bounds, only: None };
     let (progress, seconds) = best_of_three(threads, || {
-        let answer = explore(&scenario.setup, &question, &mut |_| {});
-        answer.expect("the setup is in order").progress
+        let answer =
+            explore::explore::<consensus::raft::Raft>(&scenario.setup, &question, &mut |_| {});
+        answer.expect("the setup is in order").0.progress
     });
     report(&format!("{steps} steps, one crash, {threads} threads"), progress, seconds)
 }

@@ -4,9 +4,8 @@
 #![allow(dead_code)]
 
 use consensus::raft::Raft;
-use explore::explore;
 use run::entry::Entry;
 
-pub const RAFT: &Entry = &Entry::of::<Raft>().explored_by(explore::<Raft>);
+pub const RAFT: &Entry = &Entry::of::<Raft>();
 
 pub const DESIGN: &Entry = &Entry::of::<design::Design>();

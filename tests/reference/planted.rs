@@ -1,7 +1,6 @@
 //! A pattern with one planted behaviour at a time: endless loops, broken invariants, and several uses of time.
 
 use explore::coverage::Coverage;
-use explore::explore_with_coverage;
 use kernel::action::{Action, Timed};
 use kernel::config::PropertyInfo;
 use kernel::record::EventKind;
@@ -117,7 +116,7 @@ fn violations(sim: &dyn Sim) -> Vec<(&'static str, String)> {
 
 fn explore<const WHAT: u8>() -> (Exploration, Coverage) {
     let (setup, options) = (Setup::default(), ExplorationOptions::default());
-    explore_with_coverage::<Planted<WHAT>>(&setup, &options, &mut |_| {}).expect("it ends")
+    explore::explore::<Planted<WHAT>>(&setup, &options, &mut |_| {}).expect("it ends")
 }
 
 #[test]

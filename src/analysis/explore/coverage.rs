@@ -11,7 +11,7 @@ use kernel::time::Time;
 use run::entry::Setup;
 use run::exploration::{Exploration, ExplorationEnd, ExplorationOptions, Progress};
 
-/// [`explore_with_coverage`](super::explore_with_coverage) for one pattern.
+/// [`explore`](super::explore) for one pattern.
 pub type Explorer = fn(
     &Setup,
     &ExplorationOptions,

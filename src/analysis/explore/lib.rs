@@ -41,17 +41,9 @@ use run::Run;
 use run::entry::{Setup, configure};
 use run::exploration::{Bounds, Exploration, ExplorationEnd, ExplorationOptions, Progress};
 
-/// Explores all states that a setup can reach: see [`run::exploration::Explore`].
+/// Explores all states that a setup can reach within a budget, and says what the result covers. `watch` gets the progress
+/// after each level. The error says what is wrong with the setup.
 pub fn explore<P: Pattern>(
-    setup: &Setup,
-    question: &ExplorationOptions,
-    watch: &mut dyn FnMut(Progress),
-) -> Result<Exploration, String> {
-    explore_with_coverage::<P>(setup, question, watch).map(|(exploration, _)| exploration)
-}
-
-/// Explores like [`explore`], and also returns what the result covers.
-pub fn explore_with_coverage<P: Pattern>(
     setup: &Setup,
     question: &ExplorationOptions,
     watch: &mut dyn FnMut(Progress),

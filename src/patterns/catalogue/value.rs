@@ -30,8 +30,8 @@ impl Catalogue {
     /// Each call leaks the new list of entries, one pointer per pattern, so build a catalogue once.
     #[must_use]
     pub fn with<P: Pattern>(mut self) -> Catalogue {
-        let entry: &'static Entry = const { &Entry::of::<P>().explored_by(explore::explore::<P>) };
-        let explorer: Option<Explorer> = Some(explore::explore_with_coverage::<P>);
+        let entry: &'static Entry = const { &Entry::of::<P>() };
+        let explorer: Option<Explorer> = Some(explore::explore::<P>);
         let mut entries = self.entries.to_vec();
         match self.index(P::INFO.id) {
             Some(index) => (entries[index], self.explorers[index]) = (entry, explorer),

@@ -9,14 +9,14 @@ macro_rules! entries {
         /// Every pattern, in the order of the gallery.
         pub static ALL: &[&Entry] = &[$(
             $(#[$only])* &$family::$part::entry::ENTRY,
-            $($(&Entry::of_variant::<$variant>().explored_by(explore::explore::<$family::$part::entry::Listed>),)*)?
+            $($(&Entry::of_variant::<$variant>(),)*)?
         )*];
 
         /// The exploration of the pattern with this id, which also says what it has left out.
         pub fn explorer(id: &str) -> Option<explore::coverage::Explorer> {
             let all: &[explore::coverage::Explorer] = &[$(
                 $(#[$only])* $family::$part::entry::EXPLORER,
-                $($(explore::explore_with_coverage::<<$variant as pattern::Variant>::Pattern>,)*)?
+                $($(explore::explore::<<$variant as pattern::Variant>::Pattern>,)*)?
             )*];
             CARDS.iter().position(|card| card.id == id).map(|index| all[index])
         }

@@ -18,17 +18,11 @@ macro_rules! entry {
             pub type Listed = $pattern;
 
             /// The pattern without its types.
-            pub static ENTRY: ::run::entry::Entry = {
-                let entry = ::run::entry::Entry::of::<Listed>();
-                #[cfg(not(target_arch = "wasm32"))]
-                let entry = entry.explored_by(::explore::explore::<Listed>);
-                entry
-            };
+            pub static ENTRY: ::run::entry::Entry = ::run::entry::Entry::of::<Listed>();
 
             /// Its exploration, which needs threads.
             #[cfg(not(target_arch = "wasm32"))]
-            pub static EXPLORER: ::explore::coverage::Explorer =
-                ::explore::explore_with_coverage::<Listed>;
+            pub static EXPLORER: ::explore::coverage::Explorer = ::explore::explore::<Listed>;
         }
     };
 }

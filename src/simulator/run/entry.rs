@@ -5,8 +5,6 @@ use std::marker::PhantomData;
 
 use crate::Run;
 use crate::Sim;
-#[cfg(not(target_arch = "wasm32"))]
-use crate::exploration::Explore;
 use kernel::action::{LinkSettings, Timed};
 use kernel::demand::{self, Demand};
 use kernel::ids::{Names, NodeId, Seed};
@@ -49,9 +47,6 @@ pub struct Entry {
     pub check_input: fn(&Setup, NodeId, &str) -> Result<(), String>,
     /// Starts a run at time zero.
     pub start: fn(&Setup) -> Result<Box<dyn Sim>, String>,
-    /// Explores all reachable states, if the pattern supports it.
-    #[cfg(not(target_arch = "wasm32"))]
-    pub explore: Option<Explore>,
 }
 
 /// A parameter, without the types of the pattern.
@@ -108,20 +103,12 @@ impl Entry {
             names: |setup| node_names(&mut V::pattern(), setup),
             check_input: |setup, node, text| check_input(&mut V::pattern(), setup, node, text),
             start: |setup| start(&mut V::pattern(), setup),
-            #[cfg(not(target_arch = "wasm32"))]
-            explore: None,
         }
     }
 
     /// The language of its statements, if it has one.
     pub fn language(&self) -> Option<&'static dyn Language> {
         self.language
-    }
-
-    /// The same entry with an exploration.
-    #[cfg(not(target_arch = "wasm32"))]
-    pub const fn explored_by(self, explore: Explore) -> Entry {
-        Entry { explore: Some(explore), ..self }
     }
 }
 

@@ -4,11 +4,6 @@
 use crate::entry::Setup;
 use kernel::time::Time;
 
-/// Explores all states that a setup can reach within a budget. The callback gets the progress after
-/// each level. The error says what is wrong with the setup.
-pub type Explore =
-    fn(&Setup, &ExplorationOptions, &mut dyn FnMut(Progress)) -> Result<Exploration, String>;
-
 /// The options of an exploration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ExplorationOptions {

@@ -27,9 +27,9 @@ fn miniature(id: &str, without: &[&str]) -> Scenario {
 }
 
 fn explore(scenario: &Scenario, budget: Budget, bounds: Bounds) -> Exploration {
-    let explore = scenario.pattern.explore.expect("it can be explored");
+    let explore = catalogue::explorer(scenario.pattern.info.id).expect("it can be explored");
     let question = ExplorationOptions { budget, bounds, only: None };
-    explore(&scenario.setup, &question, &mut |_| {}).expect("the setup is in order")
+    explore(&scenario.setup, &question, &mut |_| {}).expect("the setup is in order").0
 }
 
 fn steps(steps: u32) -> Bounds {

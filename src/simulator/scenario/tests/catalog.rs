@@ -40,7 +40,6 @@ pub static PATTERN: Entry = Entry {
         _ => Err("Expected put or get here".into()),
     },
     start: |_| Err("This pattern runs nothing".into()),
-    explore: None,
 };
 
 static INFO: Info = Info {

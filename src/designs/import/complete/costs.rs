@@ -263,17 +263,17 @@ impl Costs {
             Act::Try { body, handler, .. } => {
                 let [tried, handled, succeeded] = [0, 1, 2].map(|nth| bodies[nth]);
                 // Timeouts, promises and workers allow for the requests that wait in vain, and then succeed.
-                let waits = body.iter().flat_map(Step::calls).map(|call| {
+                // A stated timeout also counts before a failure, or callers would give up before it expires.
+                let waits = body.iter().flat_map(Step::calls).filter_map(|call| {
                     let policy = graph.policy(at.component, call.target.component);
-                    let timeout = policy.timeout.unwrap_or(short_timeout(tried.longest));
-                    timeout
-                        .0
-                        .saturating_mul(1 + u64::from(policy.number(keys::RETRIES).unwrap_or(0)))
+                    let guess = (!fails(handler)).then(|| short_timeout(tried.longest));
+                    let attempts = 1 + u64::from(policy.number(keys::RETRIES).unwrap_or(0));
+                    Some(policy.timeout.or(guess)?.0.saturating_mul(attempts))
                 });
-                let wait = if fails(handler) { 0 } else { waits.max().unwrap_or(0) };
+                let longest = waits.max().unwrap_or(0);
+                let typical = if fails(handler) { 0 } else { longest };
                 let failing = part(tried.failing, handled.failing);
-                let handled =
-                    Cost { failing, ..handled.then(Cost { typical: wait, longest: wait, ..cost }) };
+                let handled = Cost { failing, ..handled.then(Cost { typical, longest, ..cost }) };
                 cost = Cost { failing: 0, ..tried }.then(succeeded).beside(handled);
             }
         }

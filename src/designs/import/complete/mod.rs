@@ -39,7 +39,7 @@ use crate::{Options, roles};
 pub use assumptions::Marks;
 pub use plan::{Edge, Plan};
 pub use regions::{NEARBY, OUTSIDE};
-pub use steps::{is_dead_letter, is_write, work};
+pub use steps::{is_dead_letter, is_write, operation_name, work};
 
 /// Completes a graph, with the user's corrections. The error is a sentence.
 pub fn complete(graph: &mut Graph, options: &Options, previous: &Previous) -> Result<Plan, String> {

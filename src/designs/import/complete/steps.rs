@@ -481,7 +481,7 @@ fn subscribe(graph: &mut Graph, arrow: &Arrow, published: &[Arrow]) {
 }
 
 /// The name of an operation, if the label of an arrow is one: a few words that say what is done.
-fn operation_name(label: &str) -> Option<String> {
+pub fn operation_name(label: &str) -> Option<String> {
     let text = label.split(['[', '(', '\n']).next().unwrap_or_default();
     let text = text.trim_start_matches(|c: char| !c.is_alphabetic());
     let words = split(text);

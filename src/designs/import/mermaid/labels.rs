@@ -90,7 +90,7 @@ pub fn events(label: &str) -> Vec<(Meaning, String)> {
 }
 
 /// The time at the start of a text: `500ms`, `2.5 s`, `5 minutes`.
-fn time(text: &str) -> Option<Duration> {
+pub fn time(text: &str) -> Option<Duration> {
     const UNITS: [(&str, u64); 4] = [
         ("ms millisecond", 1_000),
         ("s sec second", 1_000_000),
@@ -123,11 +123,6 @@ pub fn timeout(label: &str) -> Option<Duration> {
     let mut starts = last.match_indices(' ').map(|it| it.0).rev().take(3).chain([0]);
     time(after.trim_start().trim_start_matches("after").trim_start_matches("of"))
         .or_else(|| starts.find_map(|at| time(&last[at..])))
-}
-
-/// Whether a text starts the timeout of a call, and does not tell of one that has expired.
-pub fn sets_timeout(text: &str) -> bool {
-    has_word(text, "set setup start") && !has_word(text, "session idle") && timeout(text).is_some()
 }
 
 /// The number of repetitions in a text, and the word after it: `5 times`, `3x`, `max 3`.

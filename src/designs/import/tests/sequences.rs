@@ -51,53 +51,6 @@ fn a_saga_compensates_and_fails() {
 }
 
 #[test]
-fn what_follows_a_choice_follows_each_branch() {
-    drawn(
-        "User->>Shop: buy|Shop->>Ads: get|alt ok|Shop->>DB: save|else timeout|Shop->>Spare: get|end|Shop->>Mail: greet",
-        &["try ads.get failed = 0 else spare.get failed = 1 if failed = 0: write db mail.greet"],
-    );
-}
-
-#[test]
-fn a_failure_needs_no_fragment() {
-    drawn(
-        "User->>Shop: buy|Shop->>East: get|East--xShop: timeout|Shop->>West: get|Shop-->>User: 200",
-        &["try east.get else west.get"],
-    );
-    drawn(
-        "User->>Shop: buy|Shop->>Pay: charge|Pay-->>Shop: success/failure|Shop->>DB: save",
-        &["!try"],
-    );
-}
-
-#[test]
-fn branches_exclude_each_other() {
-    drawn(
-        "User->>Shop: pay|alt card|Shop->>Card: charge|Shop->>DB: save|else invoice|Shop->>Bill: post|else voucher|end",
-        &["if 33%: card.charge write db else if 50%: bill.post service"],
-    );
-    drawn(
-        "User->>Shop: get|alt known|Shop-->>User: page|end|Shop->>DB: load",
-        &["return if 50% read db"],
-    );
-}
-
-#[test]
-fn a_rejection_is_decided_once_and_is_no_failure() {
-    let start = "User->>Shop: buy|Shop->>Auth: check|alt invalid token|Auth-->>Shop: 401|";
-    let end = "Shop-->>User: 401|else|Shop->>DB: save|end";
-    drawn(&format!("{start}{end}"), &["on buy: auth.check write db", "on check: reject if 5%"]);
-    drawn(
-        &format!("{start}Shop->>Audit: note|{end}"),
-        &["try auth.check else audit.note fail", "reject if 0%"],
-    );
-    drawn(
-        "User->>Shop: get|Shop->>DB: find|alt not found|Shop-->>User: 404|end",
-        &["read db reject if 5%"],
-    );
-}
-
-#[test]
 fn a_response_is_no_call_whatever_its_arrow() {
     for (call, response) in
         [("->>", "->>"), ("->>+", "-->>-"), ("-)", "--)"), ("-)", "-->>"), ("->", "->")]
@@ -107,11 +60,6 @@ fn a_response_is_no_call_whatever_its_arrow() {
         );
         drawn(&statements, &["on buy: price.quote write db service price"]);
     }
-    drawn(
-        "User->>Web: buy|Web->>User: spinner|Web->>API: buy|Web->>User: receipt",
-        &["on buy: api.buy"],
-    );
-    drawn("Shop->>Queue: job|Queue->>Mail: deliver|Mail-->>Queue: 200 OK", &["!queue.ok"]);
 }
 
 #[test]
@@ -124,25 +72,10 @@ fn what_follows_the_response_cannot_fail_it() {
         let late = format!("{sender}->>DB: save|{sender}->>Kafka: publish sold");
         let report = drawn(
             &format!("User->>Web: buy|Web->>Shop: buy|{middle}|{late}"),
-            &["send write db send publish kafka.sold", "the call before them: “publish sold”"],
+            &["-background.save", "on save: write db publish kafka.sold"],
         );
         assert!(survives(&report, "db") && survives(&report, "kafka"), "{middle}");
     }
-}
-
-#[test]
-fn the_same_message_is_the_same_operation_unless_it_does_something_else() {
-    let start = "User->>Shop: buy|Shop->>Pay: charge|Pay->>DB: save|Pay-->>Shop: ok|Shop->>Pay: charge (retry)";
-    drawn(start, &["pay.charge pay.charge service", "!charge-2"]);
-    drawn(&format!("{start}|Pay->>Bank: book"), &["on charge: write db on charge-2: bank.book"]);
-}
-
-#[test]
-fn a_loop_of_attempts_is_no_repetition() {
-    drawn(
-        "User->>Shop: buy|loop up to 3 attempts|Shop->>Stripe: charge (timeout 200ms)|end",
-        &["edge shop -> stripe timeout=200ms retries=2", "latency=25ms~", "!repeat"],
-    );
 }
 
 #[test]
@@ -156,45 +89,41 @@ fn polling_succeeds_only_with_its_result() {
 }
 
 #[test]
-fn a_consumer_fails_only_if_it_asks_for_the_event_again() {
-    let start = "Kafka->>Worker: OrderPlaced|Worker->>Mail: greet|alt sent|Worker->>Kafka: ack|else failure|";
-    drawn(&format!("{start}Worker->>Kafka: nack|end"), &["try mail.greet else fail"]);
-    drawn(
-        &format!("{start}Worker->>DLQ: publish lost|end"),
-        &["else publish dlq.lost", "!lost fail"],
-    );
-    drawn(
-        "Kafka->>Worker: OrderPlaced|alt done|Worker->>Kafka: ack|else failure|Worker->>Kafka: nack|end",
-        &["no call that can fail leads to them: “failure”"],
-    );
-}
-
-#[test]
 fn a_client_that_gets_a_response_has_asked() {
     drawn("Shop->>DB: load|Shop-->>Client: 200", &["do shop.handle", "request is added", "!send"]);
 }
 
-#[test]
-fn each_flow_has_a_load() {
-    drawn(
-        "Kafka->>Pay: OrderPlaced|Pay->>Kafka: PaymentMade|Kafka->>Pay: OrderCancelled|loop every 2s|Sweeper->>DB: delete|end",
-        &[
-            "publish kafka.order-placed else publish kafka.order-cancelled",
-            "cron sweeper-schedule every 2s",
-            "!repeat",
-        ],
-    );
-}
-
-#[test]
-fn a_box_can_be_a_region() {
-    drawn(
-        "box Aqua Region 1 (Primary)|participant Shop|end|box rgb(1, 2, 3) DR site|participant Spare|end|Shop->>Spare: copy",
-        &["service shop region=region-1", "service spare region=dr-site"],
-    );
-}
-
+/// Each line has statements that follow `User->>Shop: buy` in line 2, and then the phrases of their import.
 const SHAPES: &str = "\
+    Shop->>Ads: get|alt ok|Shop->>DB: save|else timeout|Shop->>Spare: get|end|Shop->>Mail: greet => try ads.get failed = 0 else spare.get failed = 1 if failed = 0: write db mail.greet
+    Shop->>East: get|East--xShop: timeout|Shop->>West: get|Shop-->>User: 200 => try east.get else west.get
+    Shop->>Pay: charge|Pay-->>Shop: success/failure|Shop->>DB: save => !try
+    alt card|Shop->>Card: charge|Shop->>DB: save|else invoice|Shop->>Bill: post|else voucher|end => if 33%: card.charge write db else if 50%: bill.post service
+    alt known|Shop-->>User: page|end|Shop->>DB: load => return if 50% read db
+    Shop->>Auth: check|alt invalid token|Auth-->>Shop: 401|Shop-->>User: 401|else|Shop->>DB: save|end => on buy: auth.check write db => on check: reject if 5%
+    Shop->>Auth: check|alt invalid token|Auth-->>Shop: 401|Shop->>Audit: note|Shop-->>User: 401|else|Shop->>DB: save|end => try auth.check else audit.note fail => reject if 0%
+    Shop->>DB: find|alt not found|Shop-->>User: 404|end => read db reject if 5%
+    Shop->>User: spinner|Shop->>API: buy|Shop->>User: receipt => on buy: api.buy
+    Shop->>Queue: job|Queue->>Mail: deliver|Mail-->>Queue: 200 OK => !queue.ok
+    Shop->>Pay: charge|Pay->>DB: save|Pay-->>Shop: ok|Shop->>Pay: charge (retry) => pay.charge pay.charge service => !charge-2
+    Shop->>Pay: charge|Pay->>DB: save|Pay-->>Shop: ok|Shop->>Pay: charge (retry)|Pay->>Bank: book => on charge: write db on charge-2: bank.book
+    loop up to 3 attempts|Shop->>Stripe: charge (timeout 200ms)|end => edge shop -> stripe timeout=200ms retries=2 => latency=25ms~ => !repeat
+    Kafka->>Worker: sold|Worker->>Mail: greet|alt sent|Worker->>Kafka: ack|else failure|Worker->>Kafka: requeue|end => try mail.greet else fail
+    Kafka->>Worker: sold|Worker->>Mail: greet|alt sent|Worker->>Kafka: ack|else failure|Worker->>DLQ: nack, lost|end => else publish dlq.nack => !nack fail
+    Kafka->>Worker: sold|alt done|Worker->>Kafka: ack|else failure|Worker->>Kafka: nack|end => try worker-work.process else fail => added: Worker work
+    Kafka->>Pay: OrderPlaced|Pay->>Kafka: PaymentMade|Kafka->>Pay: OrderCancelled => publish kafka.order-placed else publish kafka.order-cancelled
+    loop every 2s|Sweeper->>DB: delete|end => cron sweeper-schedule every 2s => !repeat
+    box Aqua Region 1 (Primary)|participant Shop|end|box rgb(1, 2, 3) DR site|participant Spare|end|Shop->>Spare: copy => service shop region=region-1 => service spare region=dr-site
+    Queue->>Mail: job|Mail-->>Queue: throw, retry 3 times|Queue->>DLQ: lost|DLQ->>Ops: lost => try mail-work.process else publish dlq.lost => on dlq.lost => retries=3
+    Shop->>Queue: job|loop 4 retries|Queue->>Mail: job|Mail->>Fax: a|end|Queue->>DLQ: lost => try fax.a else publish dlq.lost => retries=4
+    Shop-->>User: 202|alt ok|Shop->>Pay: a|else timeout|Shop->>Log: b|end => send shop-background.a => try pay.a else log.b
+    Shop-->>User: 202|Shop->>DB: save => send write db => !background
+    Shop->>Mail: greet|Mail-->>User: welcome|Shop-->>User: 200 => on greet: send user-inbox.welcome
+    Shop->>S3: put|S3->>Thumbs: trigger|Thumbs->>DB: thumbnail => write s3 send thumbs.trigger => write db => (S3 → Thumbs) in line 4
+    Shop->>DB: save|DB->>Kafka: change|Kafka->>Mail: event => outbox=kafka.change => on kafka.change => !publish => !of their own
+    Shop->>DB: begin|Shop->>DB: insert|alt timeout after 2s|Shop->>Loki: warn|end => try write db write db else send loki.warn => db timeout=2s
+    Shop->>Pay: a|alt pay fails|Shop->>Log: undo|end|Shop-->>User: receipt => try pay.a else log.undo service
+    Shop->>Pay: a|Pay->>Job: b|Job->>Fax: c|alt fax fails|Job->>Shop: report failure|end => try fax.c else shop.report-failure service
     Shop->>Redis: LPUSH mail|Shop->>Redis: HSET state|Mail->>Redis: BRPOP => broker redis like=redis => on redis.mail
     Shop->>Celery: enqueue mail|Celery->>Mail: deliver => broker celery => on celery.mail
     Shop->>DB: check stock, insert order|Shop->>DB: select for update => write db read db
@@ -209,7 +138,7 @@ const SHAPES: &str = "\
     par|Shop->>Pay: a|Shop->>Pay: b|and|Shop->>Log: c|Shop->>Log: d|end => wait for another branch: “b”
     Shop->>Pay: a|alt card|Pay->>DB: b|Shop->>Log: c|else cash|Pay->>Fax: d|end => “card” in Shop => both: “card” and “cash”
     Shop->>Pay: a|Pay-->>User: code|Pay->>DB: save|Pay-->>Shop: ok => on a: write db
-    Shop-->>User: 202|Shop->>Pay: a|alt pay fails|Shop->>Log: b|end => but it waits for them: “a”
+    Shop-->>User: 202|Shop->>Pay: a|alt pay fails|Shop->>Log: b|end => send shop-background.a => try pay.a else log.b
     Shop->>Pay: a|Shop-->>User: 202|Pay->>DB: save|Pay-->>Shop: ok => but it waits for them: “save”
     Till->>Broker: connect|Shop->>Broker: deliver alert|Broker-->>Till: alarm => publish broker.alert => on broker.alert
     Till->>Broker: a|Broker->>DB: save|Shop->>Broker: deliver alert|Broker-->>Till: alert => on deliver-alert: send till.alert
@@ -219,7 +148,7 @@ const SHAPES: &str = "\
     Shop->>Queue: order placed|Shop->>Queue: review|Queue->>Log: append order evidence => on queue.order-placed
     Shop->>Channel: write job|Mail->>Channel: read job|Mail->>DB: save => on channel.write: write db => !of their own
     Queue->>Mail: job|Mail->>DB: save|alt error|Mail-->>Queue: nack|Queue->>DLQ: lost|end => else publish dlq.lost => !lost fail => in place of
-    Shop->>SQS: audit|Splunk->>SQS: poll => one end is left out: Splunk → SQS => !“poll”
+    Shop->>SQS: audit|Splunk->>SQS: fetch new records => service splunk on sqs.audit
     loop Retry up to 5 times|Shop->>Pay: a|end => retries=5
     loop retry, at most 5 attempts|Shop->>Pay: a|end => retries=4
     loop retry 4x on conflict|Shop->>Pay: a|end => retries=4
@@ -236,12 +165,12 @@ const SHAPES: &str = "\
     Shop->>Redis: GET price|Redis-->>Shop: 12|Shop->>Redis: enqueue mail|Mail->>Redis: fetch next job|Mail->>Redis: SET done => read redis-values publish redis.mail => on redis.mail: write redis-values => cache redis-values like=redis => fail separately
     Shop->>Cache: find|Cache->>Pay: load|Pay-->>Cache: price => service cache on find: pay.load
     Shop->>Warehouse: gRPC reserve => warehouse.grpc-reserve
-    Shop->>Alertmanager: alert|Alertmanager->>Pager: page => on alert: pager.page
+    Shop->>Alertmanager: alert|Alertmanager->>Pager: page => send alertmanager.alert => on alert: pager.page
     Shop->>SNS: sold|SNS->>SQS: sold|SQS->>DB: insert => service sqs on sns.sold: write db
     Shop->>DB: find|alt found|Shop-->>User: row|else not found|Shop->>DB: insert|Shop-->>User: row|end => write db if 50% => !reject
     Shop->>Pay: a|alt limit exhausted|Shop-->>User: 429|else pay is down|Shop->>Log: b|end => try pay.a else log.b => reject if 5%
     Shop->>Redis: lock|alt locked|Shop->>DB: save|else Redis is down|Shop->>DB: insert|DB-->>Shop: conflict|end => redis else write db
-    Shop->>Pay: a|alt pay failed|Shop->>Log: b|else pay timeout|Shop->>Fax: c|end => takes one by chance: “pay failed” and “pay timeout”
+    Shop->>Pay: a|alt pay failed|Shop->>Log: b|else pay timeout|Shop->>Fax: c|end => takes one by chance: “pay failed” in line 4 and “pay timeout” in line 6
     Shop->>DB: BEGIN|Shop->>DB: reset counter|Shop->>Redis: acquire lease|Shop->>DB: get lock => write db write db write redis read db
     Shop->>Bot: ask|Bot->>Shop: typing|Bot->>DB: load|Bot->>Shop: send reply => on ask: shop.typing read db => !send read
     Shop->>Stock: hold|Shop->>Pay: a|Pay-->>Shop: declined|Shop->>Stock: release => try pay.a else stock.release fail
@@ -249,7 +178,7 @@ const SHAPES: &str = "\
     Queue->>Mail: job|Mail-->>Queue: seen before => !queue.seen => acknowledgements: “seen before”
     Queue->>Mail: job|alt new|Mail->>DB: save|else duplicate|Mail-->>Queue: Acknowledge|end => !reject
     Shop->>Queue: enqueue OrderPaid message|Shop->>Queue: enqueue StockLow message|Mail->>Queue: dequeue OrderPaid => service mail on queue.order-paid
-    Shop->>API: pay|API->>Stripe: charge|Stripe->>API: webhook|API->>User: e-mail => send api.webhook => API → User
+    Shop->>API: pay|API->>Stripe: charge|Stripe->>API: webhook|API->>User: e-mail => send api.webhook => send user-inbox.e-mail
     alt slow|Shop-->>User: 202|Shop->>Pay: later|else|Shop->>Pay: now|end => send pay.later => pay.now => !send pay.now
     Shop->>API: order|API->>Shop: token => responses: “token” (API → Shop)
     Shop->>API: order|API->>Shop: token|Shop-->>API: here => on order: shop.token
@@ -257,13 +186,13 @@ const SHAPES: &str = "\
     Shop->>Pay: a|Pay->>Stripe: b|Stripe->>Shop: close => responses: “close” (Stripe → Shop)
     Shop->>Pay: a|Pay->>Fax: b|Fax->>Shop: announce success => responses: “announce success”
     Mail->>Hub: listen|Shop-)Hub: post|Hub-->>Mail: news => last call to their sender: “news”
-    Shop->>Pay: a|Pay->>Fax: b|alt fax fails|Pay-->>Shop: error|end|Shop-->>User: receipt => in place of these responses: “receipt” (Shop → User) after “fax fails”
+    Shop->>Pay: a|Pay->>Fax: b|alt fax fails|Pay-->>Shop: error|end|Shop-->>User: receipt => in place of these responses: “receipt” (Shop → User) in line 8 after “fax fails”
     Shop->>Pay: a|alt pay fails|Shop-->>User: sorry|Shop->>Log: undo|end|Shop-->>User: 200 => !in place of
-    Shop->>Shop: start a 20s timeout|Shop->>Pay: a => shop -> pay timeout=20s => may give up before => !does not use
-    Shop->>Pay: a|Shop->>Shop: timeout 3s|Shop->>Log: b|Note over Shop,Pay: every 5s => does not use these timeouts and periods: “timeout 3s”, “every 5s”
-    participant Sweeper|Shop->>DB: load|Note over Sweeper,DB: every 2s, delete carts => every 2s => on handle: write db => !does not use
+    Shop->>Shop: start a 20s timeout|Shop->>Pay: a => shop -> pay timeout=20s => !does not use
+    Shop->>Pay: a|Note over Shop: timeout 3s|Shop->>Log: b|alt pay fails|Shop-->>User: 504|end => shop -> pay timeout=3s => user -> shop timeout=10s
+    Shop->>Pay: a|Note over Shop,Pay: every 5s => does not use these timeouts and periods: “every 5s” in line 4
     Shop->>Queue: sold|Mail->>Queue: get next message|Mail->>DB: save => on queue.sold: write db => !of their own
-    Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => as they are drawn: “gone”";
+    Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => write db send user-inbox.gone";
 
 #[test]
 fn each_shape_is_modelled_or_named_in_a_remark() {

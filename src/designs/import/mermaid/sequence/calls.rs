@@ -6,15 +6,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::wording::{self, Outcome, is_acknowledgement, is_consumption};
 use super::{Branch, Fragment, Item, MAX_DEPTH, Message, Operator, messages};
-use crate::complete::is_dead_letter;
+use crate::complete::{is_dead_letter, operation_name};
 use crate::gather::Gather;
 use crate::graph::{Arrow, Graph, Meaning, Target};
 use crate::kind::Kind;
 use crate::names::one_line;
-use crate::words::has_word;
+use crate::words::{self, has_word};
 
 /// How many messages are searched for the response to one, or compared with it.
 pub const LOOKAHEAD: usize = 200;
+const AFTER_RESPONSE: &str = "it is drawn after the response, so nobody waits";
 
 /// Nested branches, from the outside.
 type Path<'a> = Vec<(&'a Fragment, &'a Branch)>;
@@ -34,11 +35,17 @@ pub struct Frame<'a> {
     pub caller: Option<usize>,
     pub is_awaited: bool,
     /// The frame of the same participant that it interrupts, as a callback does.
-    interrupted: Option<usize>,
+    pub interrupted: Option<usize>,
     /// The branches in which it starts.
     pub path: Path<'a>,
     /// Whether its caller, or one that waits for that, has already responded.
     pub is_late: bool,
+    /// Whether it holds what its participant does after a response, beginning with its message.
+    pub is_background: bool,
+    /// Whether it is a dead letter.
+    pub is_dead: bool,
+    /// Whether it is an event that the outbox of a store publishes.
+    pub is_outbox: bool,
     /// A response of its participant to an earlier call, drawn while this one is open.
     pub overtaken_by: Option<&'a Message>,
 }
@@ -125,6 +132,16 @@ impl<'a> Walker<'a, '_> {
     fn fragment(&mut self, fragment: &'a Fragment) {
         let Fragment { operator, branches } = fragment;
         let is_choice = !matches!(operator, Operator::Loop | Operator::Parallel);
+        // After the response, error branches need their call in their own frame, and a loop its whole body.
+        let has_errors = branches[1..].iter().any(|branch| branch.outcome() >= Outcome::Error);
+        let polls = messages(&branches[0].items).any(|it| self.graph.kind(it.to) == Kind::Load);
+        if let Some(first) = branches[0].first_message().filter(|it| !it.seems_response())
+            && self.graph.kind(first.from).is_service()
+            && self.state.responded.contains(&self.state.current[first.from])
+            && (has_errors || *operator == Operator::Loop && !polls)
+        {
+            self.start_background(first, self.state.current[first.from]);
+        }
         let lengths = Vec::from_iter(self.frames.iter().map(|frame| frame.nodes.len()));
         let before = self.state.clone();
         let mut parts: BTreeMap<usize, Vec<Vec<Node>>> = BTreeMap::new();
@@ -203,24 +220,22 @@ impl<'a> Walker<'a, '_> {
             }
         } else if sender == Kind::Broker && receiver.is_service() {
             self.deliver(from, to, message);
-        } else if let Some(consumer) = self.failed_consumer(message) {
-            self.call(message, consumer);
+        } else if let Some(cause) = self.cause(message) {
+            self.call(message, cause);
         } else if sender == Kind::Broker && receiver == Kind::Broker && !self.is_dead(message) {
             // A topic and its queue become one block, so the events keep their names.
             let events = self.state.published.get(&from).cloned().unwrap_or_default();
             self.state.published.insert(to, events);
             self.frames[to].nodes.push(Node::Heard(message));
             self.graph.connect(arrow(Meaning::Unknown));
-        } else if sender.is_passive() || receiver == Kind::Load {
+        } else if sender.is_passive() {
             self.called.insert((from, to));
             if receiver != Kind::Load {
                 self.graph.connect(arrow(Meaning::Unknown));
             }
-        } else if receiver != Kind::Broker {
-            self.call(message, self.state.current[from]);
-        } else if is_acknowledgement(text) || self.ends_delivery(message) {
+        } else if receiver == Kind::Broker && self.ends_delivery(message) {
             self.frames[self.state.current[from]].nodes.push(Node::Response(message));
-        } else if !sender.is_service() || !wording::is_fetch(text) {
+        } else if receiver != Kind::Broker || !sender.is_service() || !wording::is_fetch(text) {
             self.call(message, self.state.current[from]);
         } else if self.next_of(from).is_some_and(|next| next.from == to) {
             // A poll and its response are one delivery.
@@ -244,6 +259,13 @@ impl<'a> Walker<'a, '_> {
             && (kind == Kind::Broker || kind.is_service() && likeness(latest) > likeness(earlier))
     }
 
+    /// Whether a frame's message to a client is a notification, because the request is unrelated or has another response.
+    fn notifies(&self, own: usize, client: usize) -> bool {
+        let is_request = |at: &usize| self.frames[*at].message.is_some_and(|it| it.from == client);
+        let is_answered = |at: usize| self.state.responded.contains(&at) || self.will_respond(at);
+        self.waiting(own).find(is_request).is_none_or(|at| at != own && is_answered(at))
+    }
+
     /// The caller of a frame, and those that wait behind it.
     fn callers(&self, frame: usize) -> impl Iterator<Item = usize> {
         let most = if self.frames[frame].is_awaited { MAX_DEPTH } else { 1 };
@@ -256,16 +278,19 @@ impl<'a> Walker<'a, '_> {
         std::iter::successors(Some(frame), next).take(MAX_DEPTH)
     }
 
-    /// The later messages between the ends of one, without those in other branches of its fragments.
+    /// The later messages, without those in other branches of the open fragments.
+    fn ahead(&self) -> impl Iterator<Item = &'a Message> {
+        self.later.iter().rev().flat_map(|items| messages(items)).take(LOOKAHEAD)
+    }
+
+    /// The later messages between the ends of one.
     fn exchange(&self, message: &Message) -> impl Iterator<Item = &'a Message> {
-        let later = self.later.iter().rev().flat_map(|items| messages(items)).take(LOOKAHEAD);
-        later.filter(move |other| other.has_ends_of(message))
+        self.ahead().filter(move |other| other.has_ends_of(message))
     }
 
     /// The next message from or to a participant.
     fn next_of(&self, participant: usize) -> Option<&'a Message> {
-        let mut later = self.later.iter().rev().flat_map(|items| messages(items)).take(LOOKAHEAD);
-        later.find(|it| [it.from, it.to].contains(&participant))
+        self.ahead().find(|it| [it.from, it.to].contains(&participant))
     }
 
     fn will_respond(&self, frame: usize) -> bool {
@@ -281,19 +306,20 @@ impl<'a> Walker<'a, '_> {
         let is_open = !self.state.responded.contains(&own);
         let is_awaited = self.frames[own].is_awaited;
         let is_worded = wording::is_response(text) || is_lost;
+        let is_report = wording::begins_with(text, "report notify update delete");
         match self.graph.kind(from) {
             Kind::Load => is_dotted && has_called,
             Kind::Broker if self.graph.kind(to) == Kind::Broker => has_called,
             Kind::Broker => {
                 let is_delivery = is_consumption(text) || self.polls.contains_key(&(from, to));
-                distance == Some(0) && is_open && (is_dotted || is_worded) && !is_delivery
+                let is_receipt = is_dotted || is_worded || has_word(text, "queued enqueued");
+                distance == Some(0) && is_open && is_receipt && !is_delivery
             }
             Kind::Store | Kind::Cache => has_called || is_dotted && distance.is_some(),
-            _ if self.graph.kind(to) == Kind::Load => {
-                has_called || (is_dotted || is_worded) && distance.is_some()
-            }
+            _ if self.graph.kind(to) == Kind::Load => !self.notifies(own, to),
             _ if is_dotted && is_open && is_awaited && distance == Some(0) => true,
             _ if has_word(text, "webhook callback") || wording::is_request(text) => false,
+            _ if !is_dotted && distance > Some(0) && is_report => false,
             _ if is_worded || is_dotted && !is_async => {
                 distance.is_some() || has_called && is_dotted
             }
@@ -338,13 +364,18 @@ impl<'a> Walker<'a, '_> {
                 *is_sent = false;
                 *why = "the sender waits, since the response comes before its next step".into();
             }
-            self.state.current[to] = waiting;
+            if !self.frames[self.state.current[to]].is_background {
+                self.state.current[to] = waiting;
+            }
             self.frames[waiting].nodes.push(Node::Heard(message));
         }
     }
 
     fn start(&mut self, message: &'a Message, mut frame: Frame<'a>) -> usize {
-        self.state.current[frame.component] = self.frames.len();
+        // What a client does after a notification is still part of its own flow.
+        if self.graph.kind(frame.component) != Kind::Load {
+            self.state.current[frame.component] = self.frames.len();
+        }
         frame.message = Some(message);
         // `Retry payment` is the operation of the earlier call that it resembles most.
         let is_earlier = |it: &&Frame| {
@@ -400,16 +431,23 @@ impl<'a> Walker<'a, '_> {
         self.start(message, Frame { component: consumer, events, ..Frame::default() });
     }
 
-    /// Whether a dotted phrase such as `already done` goes back to the broker that has delivered, and ends there.
+    /// Whether a message to a broker is a consumer's response: an acknowledgement, or else a dotted phrase such as
+    /// `already done` or a wish for a retry, which the broker passes on to no service.
     fn ends_delivery(&self, message @ Message { from, to, text, .. }: &Message) -> bool {
-        let is_phrase = text.contains(' ') && !has_word(text, "event publish produce enqueue");
         let events = &self.frames[self.state.current[*from]].events;
-        message.is_dotted
+        let has_delivered = events.iter().any(|event| event.component == *to);
+        if is_acknowledgement(text) {
+            return has_delivered || !self.is_dead(message);
+        }
+        let is_phrase = message.is_dotted
             && !message.is_async
-            && is_phrase
+            && text.contains(' ')
+            && !has_word(text, "event enqueue");
+        has_delivered
+            && (is_phrase || wording::asks_for_retry(text))
+            && !has_word(text, "publish produce topic")
             && !self.is_dead(message)
-            && events.iter().any(|event| event.component == *to)
-            && self.next_of(*to).is_none_or(|next| next.to == *to)
+            && self.next_of(*to).is_none_or(|next| next.to == *to || self.is_dead(next))
     }
 
     fn is_dead(&self, Message { to, text, .. }: &Message) -> bool {
@@ -417,69 +455,124 @@ impl<'a> Walker<'a, '_> {
             && (is_dead_letter(text) || is_dead_letter(&self.graph.components[*to].title()))
     }
 
-    /// The consumer whose error branch has a broker move its event to a dead-letter queue.
-    fn failed_consumer(&self, message: &Message) -> Option<usize> {
-        let from = self.is_dead(message).then_some(message.from)?;
-        let depth = self.path.iter().rposition(|it| it.1.outcome() != Outcome::Success)?;
+    /// The frame that sends a message in place of a store or a broker, which cannot call: the one whose call has led to it.
+    fn cause(&self, message @ &Message { from, to, .. }: &Message) -> Option<usize> {
+        match (self.graph.kind(from), self.graph.kind(to)) {
+            (Kind::Broker, Kind::Broker) if self.is_dead(message) => self.failed_consumer(from),
+            (Kind::Broker, Kind::Broker) | (Kind::Store, Kind::Store | Kind::Cache) => None,
+            (Kind::Broker | Kind::Store, _) => {
+                let caller = self.frames[self.state.current[from]].caller?;
+                (self.frames[caller].component != to).then_some(caller)
+            }
+            _ => None,
+        }
+    }
+
+    /// The last consumer of a broker, among those that have begun before the open error branch.
+    fn failed_consumer(&self, from: usize) -> Option<usize> {
+        let branch = self.path.iter().rposition(|it| it.1.outcome() != Outcome::Success);
         self.frames.iter().rposition(|Frame { events, path, .. }| {
             let is_around = path.iter().zip(&self.path).all(|(a, b)| a.1.id == b.1.id);
-            is_around && path.len() <= depth && events.iter().any(|it| it.component == from)
+            let is_before = branch.is_none_or(|depth| is_around && path.len() <= depth);
+            is_before && events.iter().any(|it| it.component == from)
         })
+    }
+
+    /// The event that a message to a broker publishes.
+    fn publish(&mut self, message: &Message, is_outbox: bool) -> Target {
+        let Message { from, to, ref text, .. } = *message;
+        let mut name = wording::event_name(text);
+        if is_outbox {
+            // The label of this arrow names the event of the outbox.
+            let arrow = Arrow::new(from, to, Meaning::Unknown);
+            self.graph.connect(Arrow { label: text.clone(), ..arrow });
+            name = operation_name(text).or(Some("message".into()));
+        }
+        let name = name.unwrap_or_else(|| match self.graph.targets(to).count() {
+            0 => "message".into(),
+            earlier => format!("message-{}", earlier + 1),
+        });
+        let event = self.graph.operation(to, &name);
+        self.publications.insert(event, self.frames.len());
+        self.state.published.insert(to, vec![event]);
+        event
+    }
+
+    /// Why the sender of a message does not wait, if it does not. A response can still show that it does.
+    fn one_way(&self, message @ Message { from, to, text, .. }: &Message) -> Option<&'static str> {
+        let sender = self.graph.kind(*from);
+        let name = words::guess(&self.graph.components[*to].title());
+        let is_monitor = name.is_some_and(|name| name.kind == Kind::Omitted);
+        let is_webhook = sender == Kind::External && has_word(text, "webhook callback");
+        let is_answered = self.exchange(message).any(|later| later.from == *to);
+        match self.graph.kind(*to) {
+            Kind::Load => Some("nobody waits for a notification"),
+            _ if sender.is_passive() && !self.is_dead(message) => Some("a trigger does not wait"),
+            kind if kind.is_passive() => None,
+            _ if message.is_async => Some(""),
+            _ if message.is_dotted && !is_answered => Some("nobody waits for a dotted arrow"),
+            _ if is_webhook => Some("nobody waits for a webhook"),
+            _ => is_monitor.then_some("nobody waits for a monitoring product"),
+        }
+    }
+
+    /// Starts a frame for the steps after a response. Single `send` steps could not keep their order, or catch errors.
+    fn start_background(&mut self, first: &'a Message, caller: usize) -> usize {
+        let frame = Frame { component: first.from, caller: Some(caller), ..Frame::default() };
+        let frame = self.start(first, Frame { is_background: true, ..frame });
+        let why = AFTER_RESPONSE.into();
+        self.frames[caller].nodes.push(Node::Call { frame, is_sent: true, why });
+        frame
     }
 
     fn call(&mut self, message: &'a Message, caller: usize) {
         let Message { from, to, ref text, .. } = *message;
-        let kind = self.graph.kind(to);
-        let mut why = String::new();
-        let operation = match kind {
+        let mut one_way = self.one_way(message);
+        let is_late = self.waiting(caller).any(|at| self.state.responded.contains(&at));
+        if is_late && one_way.is_none() && !self.will_respond(caller) {
+            one_way = Some(AFTER_RESPONSE);
+            let mut inner = self.path.iter().skip(self.frames[caller].path.len());
+            let is_in_loop = inner.any(|(fragment, _)| fragment.operator == Operator::Loop);
+            let next = self.ahead().find(|it| it.from == from || it.to == from && it.from != to);
+            if next.is_some_and(|next| next.from == from) && !is_in_loop {
+                let background = self.start_background(message, caller);
+                return self.call(message, background);
+            }
+        }
+        let is_sent = one_way.is_some();
+        let mut why = String::from(one_way.unwrap_or_default());
+
+        // A store has only one outbox.
+        let is_outbox = (self.graph.kind(from), self.graph.kind(to)) == (Kind::Store, Kind::Broker)
+            && self.graph.from(from).all(|arrow| self.graph.kind(arrow.to) != Kind::Broker);
+        let operation = match self.graph.kind(to) {
             Kind::Store | Kind::Cache => {
-                let writes = wording::writes(text);
-                let guess = || format!("“{}” only reads", one_line(text, 40));
-                why.extend(writes.is_none().then(guess));
-                Some(self.graph.operation(to, if writes == Some(true) { "write" } else { "read" }))
+                let said = wording::writes(text);
+                // A read would have a response.
+                let writes = said.unwrap_or(self.next_of(to).is_none_or(|next| next.from != to));
+                let verb = if writes { "write" } else { "read" };
+                if said.is_none() && !is_sent {
+                    why = format!("“{}” is a {verb}", one_line(text, 40));
+                }
+                Some(self.graph.operation(to, verb))
             }
-            Kind::Broker => {
-                let name = wording::event_name(text).unwrap_or_else(|| {
-                    match self.graph.targets(to).count() {
-                        0 => "message".into(),
-                        earlier => format!("message-{}", earlier + 1),
-                    }
-                });
-                let event = self.graph.operation(to, &name);
-                self.publications.insert(event, self.frames.len());
-                self.state.published.insert(to, vec![event]);
-                Some(event)
-            }
+            Kind::Broker => Some(self.publish(message, is_outbox)),
             _ => None,
         };
 
-        let is_late = self.waiting(caller).any(|at| self.state.responded.contains(&at));
-        let is_one_way = message.is_dotted
-            && !message.is_async
-            && !self.exchange(message).any(|later| later.from == to);
-        let is_webhook =
-            self.graph.kind(from) == Kind::External && has_word(text, "webhook callback");
-        let is_sent = is_late && !self.will_respond(caller)
-            || !kind.is_passive() && (message.is_async || is_one_way || is_webhook);
-        why += match is_sent {
-            true if is_late => "it is drawn after the response, so nobody waits",
-            true if is_one_way => "nobody waits, since the arrow is dotted",
-            true if is_webhook => "nobody waits for a webhook",
-            _ => "",
-        };
-
-        let mut waiting = [caller].into_iter().chain(self.callers(caller));
-        let interrupted = waiting
-            .find(|at| self.frames[*at].component == to && !self.state.responded.contains(at));
-        drop(waiting);
+        let is_open = |at: &usize| !is_sent && !self.state.responded.contains(at);
+        let waiting = [caller].into_iter().chain(self.callers(caller));
+        let interrupted = waiting.filter(is_open).find(|at| self.frames[*at].component == to);
         self.called.insert((from, to));
         let frame = Frame {
             component: to,
             is_late,
+            is_dead: self.is_dead(message),
+            is_outbox,
             operation,
             caller: Some(caller),
             is_awaited: !is_sent,
-            interrupted: interrupted.filter(|_| !is_sent),
+            interrupted,
             ..Frame::default()
         };
         let frame = self.start(message, frame);

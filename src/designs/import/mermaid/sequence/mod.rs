@@ -11,7 +11,7 @@ mod participants;
 mod steps;
 mod wording;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::text::{Diagram, first_word, plain, setting};
 use super::{labels, sketch::Sketch};
@@ -24,12 +24,13 @@ use wording::{Outcome, outcome};
 const MAX_DEPTH: usize = 32;
 /// Also the most messages that `outcomes` nests deeper, which bounds that depth.
 const MAX_BRANCHES: usize = 64;
-const IGNORED: &str = "activate deactivate autonumber destroy link links properties details";
+const IGNORED: &str = "note activate deactivate autonumber destroy link links properties details";
 const COLOURS: &str =
     "transparent aqua blue green red yellow orange purple pink gray grey white black";
 
-#[derive(Default, PartialEq)]
+#[derive(Default)]
 struct Message {
+    line: usize,
     from: usize,
     to: usize,
     text: String,
@@ -38,8 +39,6 @@ struct Message {
     is_async: bool,
     /// Whether it ends in a cross: `-x`.
     is_lost: bool,
-    /// What its sender has just told itself about a timeout.
-    timer: Option<String>,
 }
 
 enum Item {
@@ -70,6 +69,7 @@ enum Operator {
 struct Branch {
     /// Unique in the diagram.
     id: usize,
+    line: usize,
     label: String,
     items: Vec<Item>,
     /// The text that says that a call is retried before this branch is taken.
@@ -88,27 +88,31 @@ struct Reader {
     working: BTreeSet<usize>,
     /// The branches that only try again, and are replaced by a number of retries.
     attempts: Vec<Branch>,
-    /// The notes and messages to oneself that state a timeout or a period, each with whom it is about.
-    asides: Vec<(String, String)>,
-    /// The timeout that each participant has set since its last message.
-    timers: BTreeMap<usize, String>,
+}
+
+/// A statement that gives a timeout, or a note that gives a period.
+struct DrawnTime<'a> {
+    line: usize,
+    /// The ids of the participants that it is about.
+    ends: Vec<&'a str>,
+    text: String,
 }
 
 /// Reads a sequence diagram.
 pub fn read(diagram: &Diagram) -> Graph {
     let mut reader = Reader::default();
+    let mut times = Vec::new();
     for (number, line) in diagram.lines() {
         // A semicolon separates statements, unless it is part of a text.
         let is_several = line.split(';').skip(1).any(|it| message(it).is_some());
         for text in line.split(|c| is_several && c == ';') {
-            if reader.statement(text.trim().trim_matches(';')).is_none() {
+            times.extend(drawn_time(number, text.trim()));
+            if reader.statement(number, text.trim().trim_matches(';')).is_none() {
                 reader.sketch.skip(number, text);
             }
         }
     }
     while reader.close().is_some() {}
-    let mut asides = std::mem::take(&mut reader.asides);
-    asides.retain(|(ends, text)| reader.add_job(ends, text).is_none());
 
     // Groups come last, so that participants have the same indexes as their components.
     let Reader { mut sketch, mut items, statements, boxed, working, attempts, .. } = reader;
@@ -121,15 +125,24 @@ pub fn read(diagram: &Diagram) -> Graph {
     if !graph.is_too_large {
         participants::revise(&mut graph, &mut items);
         let frames = calls::frames(&mut graph, &items);
-        steps::add(&mut graph, &frames, &items, &attempts);
-        let calls = frames.iter().filter(|it| it.caller.is_some()).filter_map(|it| it.message);
-        let is_used = |text: &String| calls.clone().any(|call| call.timer.as_ref() == Some(text));
-        let unused = asides.iter().filter(|it| !is_used(&it.1)).map(|it| steps::quoted(&it.1));
-        graph.list("The design does not use these timeouts and periods", unused);
+        steps::add(&mut graph, &frames, &items, &attempts, &times);
         let titles = Vec::from_iter(working.into_iter().map(|at| graph.components[at].title()));
         graph.list("Messages of a participant to itself count as its work", titles);
     }
     graph
+}
+
+fn drawn_time(line: usize, statement: &str) -> Option<DrawnTime<'_>> {
+    let (keyword, rest) = first_word(statement);
+    let is_note = keyword.eq_ignore_ascii_case("note");
+    let (ends, text) = if is_note {
+        let (place, text) = first_word(rest).1.trim_start_matches("of ").split_once(':')?;
+        (place.split(',').map(str::trim).collect(), text)
+    } else {
+        message(statement).map_or((Vec::new(), rest), |(from, _, to, text)| (vec![from, to], text))
+    };
+    let has_time = wording::timeout(text).is_some() || is_note && labels::period(text).is_some();
+    has_time.then(|| DrawnTime { line, ends, text: plain(text) })
 }
 
 /// The messages of some items, also those in fragments.
@@ -179,6 +192,10 @@ impl Item {
 }
 
 impl Message {
+    fn repeats(&self, other: &Message) -> bool {
+        self.from == other.from && self.to == other.to && self.text == other.text
+    }
+
     fn seems_response(&self) -> bool {
         self.is_dotted || self.is_lost || wording::is_response(&self.text)
     }
@@ -194,14 +211,15 @@ impl Message {
 }
 
 impl Reader {
-    fn statement(&mut self, line: &str) -> Option<()> {
+    fn statement(&mut self, number: usize, line: &str) -> Option<()> {
         let (word, rest) = first_word(line.strip_prefix("create ").unwrap_or(line).trim_start());
         let word = word.to_ascii_lowercase();
         let is_sender = rest.starts_with('-') && message(line).is_some();
         self.statements += 1;
-        let branch = Branch { id: self.statements, label: plain(rest), ..Branch::default() };
+        let label = plain(rest);
+        let branch = Branch { id: self.statements, line: number, label, ..Branch::default() };
         let operator = match &*word {
-            _ if is_sender => return self.message(line),
+            _ if is_sender => return self.message(number, line),
             "alt" | "opt" => Operator::Choice,
             "break" => Operator::Break,
             "critical" => Operator::Critical,
@@ -217,10 +235,9 @@ impl Reader {
                         self.open.last_mut().filter(has_room)?.branches.push(branch);
                     }
                     "participant" | "actor" => self.participant(rest, word),
-                    "note" => self.aside(rest.split_once(':').unwrap_or_default()),
                     "title" | "title:" => self.sketch.title = branch.label,
                     _ if word.is_empty() || is_one_of(word, IGNORED) => {}
-                    _ => self.message(line)?,
+                    _ => self.message(number, line)?,
                 }
                 return Some(());
             }
@@ -277,38 +294,19 @@ impl Reader {
         };
     }
 
-    fn aside(&mut self, (place, text): (&str, &str)) {
-        if labels::timeout(text).or(labels::period(text)).is_some() && self.statements <= MAX_ARROWS
-        {
-            self.asides.push((first_word(place).1.into(), plain(text)));
-        }
-    }
-
-    /// Reads `Note over Job,DB: every minute, purge` as a periodic call, if no arrow shows what the job does.
-    fn add_job(&mut self, ends: &str, text: &str) -> Option<()> {
-        let (from, to) = labels::period(text).and(ends.split_once(','))?;
-        let job = self.sketch.nodes.iter().position(|node| node.id == from.trim())?;
-        messages(&self.items).all(|it| it.from != job && it.to != job).then_some(())?;
-        self.statement(&format!("loop {text}"))?;
-        self.message(&format!("{from}->>{to}: {text}")).and(self.close())
-    }
-
-    fn message(&mut self, line: &str) -> Option<()> {
+    fn message(&mut self, number: usize, line: &str) -> Option<()> {
         let (from, arrow, to, text) = message(line)?;
         let (from, to) = (self.sketch.node(from), self.sketch.node(to));
         if from == to {
             self.working.insert(from);
-            self.aside(("", text));
-            self.timers.extend(labels::sets_timeout(text).then(|| (from, plain(text))));
             let branch = self.open.last_mut().and_then(|fragment| fragment.branches.last_mut());
             if let Some(branch) = branch.filter(|_| wording::asks_for_retry(text)) {
                 branch.retry = Some(plain(text));
             }
             return Some(());
         }
-        let timer = self.timers.remove(&from);
         self.items().push(Item::Message(Message {
-            timer,
+            line: number,
             from,
             to,
             text: plain(text),

@@ -13,7 +13,7 @@ fn choice(branches: Vec<Branch>) -> Item {
 }
 
 fn success(other: &Branch, items: Vec<Item>) -> Branch {
-    Branch { id: usize::MAX - other.id, label: HAPPY_PATH.into(), items, retry: None }
+    Branch { id: usize::MAX - other.id, label: HAPPY_PATH.into(), items, ..Branch::default() }
 }
 
 fn last_choice(items: &mut [Item]) -> Option<&mut Vec<Branch>> {
@@ -79,20 +79,23 @@ impl Reader {
     /// remains of the choice, and the result is `Some`.
     fn fold_retries(&mut self, items: &mut Vec<Item>, branches: &mut Vec<Branch>) -> Option<()> {
         let mut last = branches.remove(branches.iter().position(|it| is_exhaustion(&it.label))?);
-        let attempts = Vec::from_iter(branches.extract_if(.., |branch| is_attempt(branch)));
+        let is_error = |branch: &Branch| outcome(&branch.label) >= Some(Outcome::Error);
+        let outer = self.open.last_mut().and_then(|fragment| fragment.branches.last_mut());
+        let outer = outer.filter(|outer| is_error(outer));
+        // After an error, `retry succeeds` is an attempt too.
+        let is_folded = |it: &mut Branch| is_attempt(it) || outer.is_some() && is_retry(&it.label);
+        let attempts = Vec::from_iter(branches.extract_if(.., is_folded));
         let retries = Vec::from_iter(attempts.iter().flat_map(texts).filter(|it| is_retry(it)));
         let counted = retries.iter().copied().find(|it| labels::retries(it).is_some());
         last.retry = Some(counted.unwrap_or(&last.label).clone());
         // The label of the failure says which call it is about.
-        let is_error = |branch: &Branch| outcome(&branch.label) >= Some(Outcome::Error);
         if let Some(failure) = attempts.iter().find(|it| is_error(it)) {
             last.label = format!("{}, {}", failure.label, last.label);
         }
-        let is_rest = !attempts.is_empty() && branches.is_empty();
         self.attempts.extend(attempts);
+        let outer = outer.filter(|_| branches.is_empty());
         let last = branches.push_mut(last);
-        let outer = self.open.last_mut()?.branches.last_mut()?;
-        (is_rest && is_error(outer)).then_some(())?;
+        let outer = outer?;
         outer.retry = last.retry.take();
         items.append(&mut last.items);
         Some(())
@@ -119,11 +122,13 @@ fn join_earlier(items: &mut Vec<Item>, branches: &mut Vec<Branch>) {
 fn adopt_happy_path(items: &mut Vec<Item>, branches: &mut Vec<Branch>) {
     let contradicted = |branch: &Branch| {
         let error = messages(&branch.items).find(|it| it.outcome() > Some(Outcome::Success))?;
-        messages(&branch.items).find(|it| it.has_ends_of(error)).filter(|first| *first == error)?;
+        let first = messages(&branch.items).find(|it| it.has_ends_of(error))?;
         let last = messages(items).filter(|it| it.has_ends_of(error)).last()?;
         let is_end = last.seems_response() || has_word(&last.text, "completed confirmed succeeded");
         let is_success = is_end && last.from == error.from && last.outcome() < error.outcome();
-        items.iter().rposition(|item| is_success && item.message() == Some(last))
+        let at =
+            items.iter().rposition(|item| item.message().is_some_and(|it| it.repeats(last)))?;
+        (is_success && first.repeats(error)).then_some(at)
     };
     if branches.iter().all(|branch| branch.outcome() != Outcome::Success)
         && let Some(start) = branches.iter().filter_map(contradicted).min()
@@ -136,9 +141,9 @@ fn adopt_happy_path(items: &mut Vec<Item>, branches: &mut Vec<Branch>) {
 /// Adds a choice after what all its branches begin with, and after the call that its errors answer.
 fn hoist_call(items: &mut Vec<Item>, mut branches: Vec<Branch>) {
     while let [first, others @ ..] = &branches[..]
-        && first.first_message().is_some()
+        && let Some(shared) = first.first_message()
         && !others.is_empty()
-        && others.iter().all(|other| other.first_message() == first.first_message())
+        && others.iter().all(|other| other.first_message().is_some_and(|it| it.repeats(shared)))
     {
         items.extend(branches.iter_mut().map(|it| it.items.remove(0)).reduce(|first, _| first));
     }

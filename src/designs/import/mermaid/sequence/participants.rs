@@ -12,6 +12,12 @@ use crate::words::has_word;
 
 /// Corrects the kinds that names suggest, where the messages contradict them.
 pub fn revise(graph: &mut Graph, items: &mut Vec<Item>) {
+    // A flowchart shows monitoring and tools beside the system, but here they have their place in the order of calls.
+    for end in messages(items).flat_map(|message| [message.from, message.to]) {
+        if graph.kind(end) == Kind::Omitted {
+            graph.components[end].guess = Guess::new(Kind::Service, "it has messages");
+        }
+    }
     add_request(graph, items);
     for at in 0..graph.components.len() {
         find_queue(graph, items, at);
@@ -47,8 +53,6 @@ pub fn revise(graph: &mut Graph, items: &mut Vec<Item>) {
                 matches!(graph.kind(to), Kind::Store | Kind::Cache)
                     && (is_fed || is_vague && !is_named)
             }
-            // Without a monitoring product that passes a request on, the flow would fall apart.
-            Kind::Omitted => seen.contains(&from),
             _ => false,
         };
         if acts && is_call {
@@ -82,9 +86,10 @@ fn add_request(graph: &mut Graph, items: &mut Vec<Item>) -> Option<()> {
     let first = messages(items).find(|it| is_client(it.from) || is_client(it.to))?;
     let is_answered = first.from == entry && first.is_dotted && wording::is_response(&first.text);
     let from = is_answered.then_some(first.to)?;
+    let request = Message { line: first.line, from, to: entry, ..Message::default() };
     let [client, service] = [from, entry].map(|at| graph.components[at].title());
     graph.remark(format!("{client} gets a response from {service}, so its request is added"));
-    items.insert(0, Item::Message(Message { from, to: entry, ..Message::default() }));
+    items.insert(0, Item::Message(request));
     Some(())
 }
 

@@ -1,6 +1,9 @@
 //! What the words of a message or a condition say: its outcome, its operation, its event, its repetitions.
 
+use kernel::time::Duration;
+
 use crate::complete::is_write;
+use crate::mermaid::labels;
 use crate::names::{has_word_prefix, is_one_of, name, split};
 use crate::words::has_word;
 
@@ -29,6 +32,7 @@ const ERRORS: &str = "fail error exception unsuccess exhaust abort rollback comp
 const CHECKS: &str = "valid verif auth login credential password signature";
 /// What is unavailable because it is taken, and not because it is down.
 const GOODS: &str = "stock item seat room slot product ticket book fund driver";
+const TIMEOUTS: [&str; 5] = ["timeout", "timed out", "times out", "no response", "no reply"];
 const JOBS: &str = "job task message event stream";
 const NEGATIONS: &str = "no not non without before within t";
 /// Words that say only how an event travels.
@@ -98,7 +102,8 @@ pub fn outcome(text: &str) -> Option<Outcome> {
 
 /// What a response says. One such as `success or failure` says nothing, and `released` is no error.
 pub fn outcome_of_response(text: &str) -> Option<Outcome> {
-    let outcome = outcome(text)?;
+    let is_ack = begins_with(text, "ack acknowledge");
+    let outcome = if is_ack { Outcome::Success } else { outcome(text)? };
     let is_either = has_word(text, "ok ack success succeeded approved valid")
         && (text.contains(['/', '|']) || has_word(text, "or"));
     let is_undone = outcome == Outcome::Error
@@ -125,11 +130,9 @@ pub fn undoes(text: &str) -> bool {
 
 /// Whether a message is worded as a response.
 pub fn is_response(text: &str) -> bool {
-    let begins_with_error =
-        split(text).first().is_some_and(|word| has_word(word, "error timeout nack"));
     !is_request(text)
         && (has_word(text, "response respond return result reply ack ok success")
-            || begins_with_error
+            || begins_with(text, "error timeout nack")
             || status(text).is_some())
 }
 
@@ -137,9 +140,8 @@ pub fn is_response(text: &str) -> bool {
 pub fn is_acknowledgement(text: &str) -> bool {
     let words = split(text);
     has_word(text, "ack acknowledge nack offset xack")
-        || words
-            .first()
-            .is_some_and(|word| has_word(word, "commit delete") || status(word).is_some())
+        || begins_with(text, "commit delete mark")
+        || words.first().and_then(|word| status(word)).is_some()
         || words.len() == 1 && is_response(text)
 }
 
@@ -148,16 +150,34 @@ pub fn is_retry(text: &str) -> bool {
         || text.contains("重试")
 }
 
+pub fn begins_with(text: &str, words: &str) -> bool {
+    split(text).first().is_some_and(|word| has_word(word, words))
+}
+
 /// Whether a message begins by saying that it repeats an earlier one.
 pub fn is_repetition(text: &str) -> bool {
-    split(text).first().is_some_and(|word| is_one_of(word, "retry resend"))
+    begins_with(text, "retry resend")
 }
 
 /// Whether a condition says that no retry is left.
 pub fn is_exhaustion(text: &str) -> bool {
     let is_limit = has_word(text, "max maximum limit exhausted exceeded all final after more");
-    let is_below = text.contains(['<', '≤']) || has_word(text, "not within up succeed success");
+    let is_below =
+        text.contains(['<', '≤']) || has_word(text, "not within up under below succeed success");
     is_retry(text) && !is_below && (is_limit || text.contains(['>', '≥']))
+}
+
+/// The timeout of a call that a text states, as `timeout 2s` and `no response in 30 s` do.
+pub fn timeout(text: &str) -> Option<Duration> {
+    let text = text.to_lowercase();
+    let is_timeout = TIMEOUTS.iter().any(|phrase| text.contains(phrase));
+    if !is_timeout || has_word(&text, "session idle visibility") {
+        return None;
+    }
+    // Beside a retry, a time that stands apart is the pause before that.
+    let mut parts = text.split(['(', '>', ',', '≥']).filter(|_| !is_retry(&text));
+    let time_in = |part: &str| labels::time(&part[part.find(|c: char| c.is_ascii_digit())?..]);
+    labels::timeout(&text).or_else(|| parts.find_map(time_in))
 }
 
 /// Whether a text says that something is tried again.
@@ -185,10 +205,10 @@ pub fn is_consumption(text: &str) -> bool {
 /// Whether a message to a broker asks for events. One that says `deliver` hands an event over.
 pub fn is_fetch(text: &str) -> bool {
     let verb = essence(text).into_iter().next().unwrap_or_default();
-    // `GetPrice message` names an event, and `get next message` does not.
-    let is_bare = event_words(text).iter().all(|word| is_one_of(word, "get fetch next"));
+    // `GetPrice message` names an event, and `get pending orders` does not.
+    let first = text.split([' ', '_', '(']).next().unwrap_or_default().to_lowercase();
     is_consumption(text) && verb != "deliver"
-        || (verb == "read" || is_bare && is_one_of(&verb, "get fetch")) && has_word(text, JOBS)
+        || is_one_of(&first, "get fetch read wait take pop") && !has_word(text, "request command")
 }
 
 /// The words of a message, without its number, its headers, and those that mark a repetition.
@@ -248,8 +268,7 @@ pub fn likeness(condition: &str, text: &str) -> usize {
 
 /// Whether a message to a store or a cache writes, if it tells. A noun like `record` counts only before any verb.
 pub fn writes(text: &str) -> Option<bool> {
-    const READS: &str =
-        "read quer get fetch load search select look find check retriev verif validat";
+    const READS: &str = "read quer get fetch load download list search select look find check retriev verif validat";
     const WRITES: &str = "insert update upsert delete del save write create mark set hset setex";
     let words = split(&text.to_lowercase().replace("for update", ""));
     let is_named = words.iter().any(|word| is_one_of(word, WRITES)).then_some(true);

@@ -8,7 +8,7 @@ use std::ptr::from_ref;
 use kernel::action::Ppm;
 
 use super::{Branch, Builder, Fragment, Frame, Item, LOOKAHEAD, Message, Node, Operator, Outcome};
-use super::{Decision, messages, quoted};
+use super::{Decision, located, messages, quoted};
 use crate::graph::{Act, Step, Target};
 use crate::kind::Kind;
 use crate::mermaid::sequence::{calls::fork, wording::is_acknowledgement};
@@ -24,13 +24,12 @@ const OVERTAKING: &str = "These responses do not wait for the last call to their
 const FAILED: &str = "The design answers with an error in place of these responses";
 const EARLY: &str = "These calls are made earlier than they are drawn";
 const LATE: &str = "These calls are drawn after the response, but it waits for them";
-const UNORDERED: &str = "These calls follow the response, and do not wait for the call before them";
 const NARROWED: &str = "These calls are drawn after a choice, but follow only one branch";
 const BOTH: &str = "These are drawn as alternatives, but one request can make calls of both";
 const SERIAL: &str = "These calls are drawn in parallel, but wait for another branch";
 const MERGED: &str = "These are drawn again with other steps, and share one operation";
 const UNCONSUMED: &str = "These messages to a broker are events that no service consumes";
-const DEAD: &str = "The consumer that fails publishes these dead letters, in place of its broker";
+const RELAYED: &str = "Whoever causes these messages sends them in place of a store or a broker";
 const ONCE: &str = "These loops repeat nothing";
 const UNDECIDED: &str = "Conditions left out, because no call that can fail leads to them";
 
@@ -84,16 +83,13 @@ impl<'a> Builder<'a> {
     }
 
     pub(super) fn note_call(&mut self, head: &'static str, frame: usize) {
-        // A participant that is left out has its own remark, which covers its calls.
-        let is_kept =
-            |it: &&Message| [it.from, it.to].iter().all(|at| self.graph.kind(*at) != Kind::Omitted);
-        let message = self.frames[frame].message.filter(is_kept);
-        message.inspect(|message| self.note(head, self.cite(message)));
+        self.frames[frame].message.inspect(|message| self.note(head, self.cite(message)));
     }
 
-    pub(super) fn cite(&self, Message { from, to, text, .. }: &Message) -> String {
+    pub(super) fn cite(&self, Message { line, from, to, text, .. }: &Message) -> String {
         let [from, to] = [from, to].map(|at| self.graph.components[*at].title());
-        format!("{} ({from} → {to})", quoted(if text.is_empty() { "…" } else { text }))
+        let text = quoted(if text.is_empty() { "…" } else { text });
+        format!("{text} ({from} → {to}) in line {line}")
     }
 
     /// Follows some steps, and returns the past after the last.
@@ -106,6 +102,8 @@ impl<'a> Builder<'a> {
             let called = step.own_calls().iter().filter_map(|call| call.frame);
             match &step.act {
                 Act::Work(_) => next = past,
+                // The call of a participant's own work starts no frame.
+                Act::Call(calls) if calls.iter().all(|call| call.frame.is_none()) => next = past,
                 Act::Return => ends.returned.extend(past),
                 Act::Reject | Act::Fail => ends.failed.extend(past),
                 Act::Call(_) => called.for_each(|at| {
@@ -147,13 +145,14 @@ impl<'a> Builder<'a> {
         if differs && (frames[at].caller.is_some() || own > 1) {
             self.note_call(MERGED, at);
         }
+        let call = frames[at].caller.and(frames[at].message);
+        if call.is_some_and(|it| self.graph.kind(it.from).is_passive()) && !frames[at].is_outbox {
+            self.note_call(RELAYED, at);
+        }
         let is_event = |target: &Target| self.graph.kind(target.component) == Kind::Broker;
         if let Some(event) = frames[at].operation.filter(is_event) {
             if !frames.iter().any(|frame| frame.events.contains(&event)) {
                 self.note_call(UNCONSUMED, at);
-            }
-            if self.is_dead_letter(at) {
-                self.note_call(DEAD, at);
             }
             let later = (at + 1..).zip(&frames[at + 1..]);
             let later = later.take_while(|(_, frame)| frame.operation != Some(event));
@@ -172,7 +171,7 @@ impl<'a> Builder<'a> {
     fn check_place(&mut self, at: usize, past: &Past) {
         let frames = self.frames;
         for &other in past.iter().rev().take(LOOKAHEAD) {
-            let Frame { caller, is_awaited, is_late, .. } = frames[other];
+            let Frame { caller, is_awaited, .. } = frames[other];
             match fork(&frames[other.min(at)].path, &frames[other.max(at)].path) {
                 Some((Operator::Choice, a, b)) => {
                     self.note(BOTH, format!("{} and {}", quoted(&a.label), quoted(&b.label)))
@@ -180,7 +179,6 @@ impl<'a> Builder<'a> {
                 Some((Operator::Parallel, ..)) if is_awaited => self.note_call(SERIAL, at),
                 // What a call leads to moves with it.
                 None if other > at && caller < Some(at) => self.note_call(EARLY, other),
-                None if is_late && caller == frames[at].caller => self.note_call(UNORDERED, at),
                 _ => {}
             }
         }
@@ -241,7 +239,7 @@ impl<'a> Builder<'a> {
                 let matters = is_bad(branch) || !remains && drawn.any(|it| it.1.id == branch.id);
                 if matters && *operator != Operator::Parallel && !is_decided(self, branch) {
                     let head = if *operator == Operator::Loop { ONCE } else { UNDECIDED };
-                    self.note(head, quoted(&branch.label));
+                    self.note(head, located(&branch.label, branch.line));
                 }
                 let later = if *operator == Operator::Break { &[] } else { &later[..] };
                 self.check_failure(branch, later);

@@ -17,8 +17,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use kernel::action::Ppm;
 use language::assumptions::Aspect;
 
-use super::{Builder, Scope, has_calls, one_of, quoted, response, targets_of};
+use super::{Builder, Frame, Scope, has_calls, located, one_of, quoted, response, targets_of};
 use crate::graph::{Act, Graph, Step, Target, fails, visit};
+use crate::kind::Kind;
 use crate::mermaid::sequence::calls::Node;
 use crate::mermaid::sequence::wording::{self, Outcome};
 use crate::mermaid::sequence::{Branch, Fragment, Message, Operator, messages};
@@ -83,10 +84,10 @@ pub fn mute_caught_rejections(graph: &mut Graph) {
 }
 
 fn exits(steps: &[Step]) -> bool {
-    matches!(
-        steps.last(),
-        Some(Step { act: Act::Return | Act::Reject | Act::Fail, share: Ppm::ONE, .. })
-    )
+    match steps.last().filter(|last| last.share == Ppm::ONE).map(|last| &last.act) {
+        Some(Act::Choose(branches)) => branches.iter().all(|(_, steps)| exits(steps)),
+        last => matches!(last, Some(Act::Return | Act::Reject | Act::Fail)),
+    }
 }
 
 /// Whether a step is a loop that a response ends, as when it polls.
@@ -142,7 +143,15 @@ pub fn catch(steps: &mut Vec<Step>, at: usize, mut handler: Vec<Step>, why: &str
 
 impl<'a> Builder<'a> {
     pub(super) fn undoes(&self, nodes: &[Node]) -> bool {
-        nodes.iter().any(|it| matches!(it, Node::Call { frame, .. } if wording::undoes(self.frames[*frame].text)))
+        // A caller that is told of the failure by a call gets no error.
+        self.callees(nodes).any(|it| wording::undoes(it.text) && it.interrupted.is_none())
+    }
+
+    fn callees(&self, nodes: &[Node]) -> impl Iterator<Item = &Frame<'a>> {
+        nodes.iter().filter_map(|node| match node {
+            Node::Call { frame, .. } => Some(&self.frames[*frame]),
+            _ => None,
+        })
     }
 
     /// The steps after a failure. Without a clear response, they make up for it if they call something and undo nothing.
@@ -150,14 +159,19 @@ impl<'a> Builder<'a> {
         let own = response(nodes);
         let ends = own.is_some() || scope.is_last;
         let mut steps = self.steps(nodes, Scope { is_handler: true, is_last: ends, ..scope });
+        let is_consumer = !scope.frame.events.is_empty();
+        let is_plain = |response: &Message| wording::outcome(&response.text).is_none();
+        let outer = scope.frame.caller.map_or(&[][..], |caller| &self.frames[caller].nodes);
+        let is_final = scope.depth == 0 && !outer.iter().any(|it| matches!(it, Node::Fragment(..)));
         let has_failed = match own.or(scope.response).and_then(Message::outcome) {
+            // A consumer that fails gets its event again.
+            _ if is_consumer && self.callees(nodes).any(|it| it.is_dead) => false,
             Some(outcome) => outcome != Outcome::Success,
-            // A consumer that fails would get its event again.
-            None => scope.frame.events.is_empty() && (self.undoes(nodes) || steps.is_empty()),
+            None if is_consumer => own.is_some_and(|it| wording::asks_for_retry(&it.text)),
+            // Each branch reaches a response that is drawn after them all.
+            None if own.is_none() && scope.response.is_some_and(is_plain) && is_final => false,
+            None => self.undoes(nodes) || steps.is_empty(),
         };
-        let is_moved =
-            |it: &Node| matches!(it, Node::Call { frame, .. } if self.is_dead_letter(*frame));
-        let has_failed = has_failed && !nodes.iter().any(is_moved);
         // A call that is tried again has its own outcome.
         let is_nested = matches!(nodes.last(), Some(Node::Fragment(..))) && own.is_none();
         if ends && has_failed && !is_nested && !exits(&steps) {
@@ -169,14 +183,14 @@ impl<'a> Builder<'a> {
     }
 
     /// The participant that responds at the start of a lane, or whose failure the lane begins with.
-    fn culprit(&self, lane: &mut Lane<'a>, is_called: impl Fn(usize) -> bool) -> Option<usize> {
+    fn culprit(&self, lane: &mut Lane<'a>, called: &[usize]) -> Option<usize> {
         // A call that is only refused is not the one that is down.
         let least =
             if lane.outcome == Outcome::Outage { Outcome::Rejection } else { Outcome::Success };
         match lane.nodes {
             [Node::Heard(message), ..] => Some(message.from),
             [Node::Call { .. }, Node::Heard(message), rest @ ..]
-                if message.outcome() > Some(least) && is_called(message.from) =>
+                if message.outcome() > Some(least) && called.contains(&message.from) =>
             {
                 lane.nodes = rest;
                 Some(message.from)
@@ -197,7 +211,12 @@ impl<'a> Builder<'a> {
         candidates.retain(|at| steps[*at].share == Ppm::ONE && !steps[*at].calls().is_empty());
         // Nobody learns whether a message of the usual branch, such as a webhook, has arrived.
         let is_sent = |at: usize| at >= start && matches!(steps[at].act, Act::Send(_));
-        candidates.retain(|at| culprit.is_some() || !is_sent(*at));
+        // A report to a caller that waits tells of the work, and is not the work.
+        let is_report = |at: usize| {
+            let mut callees = steps[at].own_calls().iter().filter_map(|call| call.frame);
+            callees.any(|callee| self.frames[callee].interrupted.is_some())
+        };
+        candidates.retain(|at| culprit.is_some() || !is_sent(*at) && !is_report(*at));
         let tried = |at: usize| match &steps[at].act {
             Act::Try { body, .. } => targets_of(body),
             _ => targets_of(&steps[at..=at]),
@@ -232,10 +251,15 @@ impl<'a> Builder<'a> {
         let named =
             candidates.iter().copied().rev().filter(|at| likeness(at) > 0).max_by_key(likeness);
         named.or(candidates.into_iter().find(|at| {
-            let is_service =
-                tried(*at).iter().any(|target| !self.graph.kind(target.component).is_passive());
+            // A store that the error branch also calls only records the outcome.
+            let can_fail = |&Target { component, .. }: &Target| match self.graph.kind(component) {
+                Kind::Store => self.callees(lane.nodes).all(|it| it.component != component),
+                kind => !kind.is_passive(),
+            };
             !matches!(steps[*at].act, Act::Send(_))
-                && (*at < start || is_service || lane.outcome == Outcome::Outage)
+                && (*at < start
+                    || lane.outcome == Outcome::Outage
+                    || tried(*at).iter().any(can_fail))
         }))
     }
 
@@ -268,18 +292,17 @@ impl<'a> Builder<'a> {
         let is_optional = lanes.len() == 1 && !is_critical
             || !scope.is_handler && lanes.iter().all(|lane| lane.outcome != Outcome::Success);
         let has_errors = lanes.iter().any(|lane| lane.outcome >= Outcome::Error);
-        let is_leaf = !parts.iter().any(|nodes| has_calls(nodes)) && targets_of(steps).is_empty();
-        let frames = self.frames;
-        let is_called = |component: usize| {
-            let usual = fragment
-                .branches
-                .iter()
-                .zip(parts)
-                .filter(|(branch, _)| branch.outcome() == Outcome::Success);
-            let mut nodes = usual.flat_map(|(_, nodes)| nodes);
-            steps.iter().any(|step| step.uses(component))
-                || nodes.any(|node| matches!(node, Node::Call { frame, .. } if frames[*frame].component == component))
-        };
+        let is_leaf = !parts.iter().any(|nodes| has_calls(nodes))
+            && targets_of(steps).is_empty()
+            && scope.frame.caller.is_some();
+        // Some errors are no failure of this frame: they tell kinds of an earlier one apart, or start an uncalled job.
+        let usual = Vec::from_iter(lanes.iter().filter(|lane| lane.outcome == Outcome::Success));
+        let can_blame = !targets_of(steps).is_empty() || usual.iter().any(|it| has_calls(it.nodes));
+        let is_foreign = (scope.is_handler || scope.frame.message.is_none()) && !can_blame
+            || scope.is_handler && usual.is_empty() && lanes.len() > 1;
+        let in_usual = usual.iter().flat_map(|lane| self.callees(lane.nodes));
+        let mut called = Vec::from_iter(in_usual.map(|callee| callee.component));
+        called.extend(targets_of(steps).iter().map(|target| target.component));
 
         let mut by_chance = Vec::new();
         let mut by_failure = Vec::new();
@@ -292,12 +315,18 @@ impl<'a> Builder<'a> {
             // Such a lane sends a bad request, and does not react to one.
             let is_provoked = matches!(lane.nodes, [Node::Call { .. }, Node::Heard(message), ..] if message.outcome() == Some(Outcome::Rejection));
             let is_provoked = is_provoked && lane.outcome != Outcome::Outage;
+            let is_error = lane.outcome >= Outcome::Error;
+            let mut responses = messages(&lane.branch.items).filter(|it| it.seems_response());
+            let is_silent = is_error && lane.nodes.is_empty() && !lane.branch.items.is_empty();
+            let is_elsewhere = is_silent
+                && scope.frame.is_awaited
+                && responses.all(|it| it.to != scope.frame.component);
             if lane.outcome == Outcome::Success || is_provoked && decision.is_none() {
                 by_chance.push(lane);
-            } else if is_relay && (decision.is_some() || is_leaf && has_errors) {
+            } else if is_relay && (decision.is_some() || is_leaf && has_errors) || is_elsewhere {
                 // Its caller or its callee decides.
-            } else if is_raised || lane.outcome >= Outcome::Error && decision.is_none() {
-                by_failure.push((self.culprit(&mut lane, is_called), lane));
+            } else if !is_foreign && (is_raised || is_error && decision.is_none()) {
+                by_failure.push((self.culprit(&mut lane, &called), lane));
             } else {
                 by_chance.push(lane);
             }
@@ -314,60 +343,64 @@ impl<'a> Builder<'a> {
         }
 
         let start = start.min(steps.len());
-        let mut handlers: BTreeMap<usize, Vec<Lane>> = BTreeMap::new();
-        let mut unexplained = Vec::new();
+        let skipped = if is_critical { start } else { 0 };
+        // By the place of a step, and whether it is drawn, or else the frame's own work that is to be put there.
+        let mut handlers: BTreeMap<(usize, bool), Vec<Lane>> = BTreeMap::new();
         for (culprit, lane) in by_failure {
-            let skipped = if is_critical { start } else { 0 };
+            let is_relay = !has_calls(lane.nodes) && scope.frame.caller.is_some();
             match self.subject(&steps[skipped..], start - skipped, lane, culprit) {
-                Some(at) => handlers.entry(skipped + at).or_default().push(lane),
+                Some(at) => handlers.entry((skipped + at, true)).or_default().push(lane),
                 // The caller can still handle it.
-                None if !has_calls(lane.nodes)
-                    && scope.frame.caller.is_some()
-                    && !scope.is_handler => {}
-                None => unexplained.push(lane),
+                None if is_relay && !scope.is_handler => {}
+                None => handlers.entry((start, false)).or_default().push(lane),
             }
         }
-        for (at, lanes) in handlers.into_iter().rev() {
+        while let Some(((mut at, is_drawn), lanes)) = handlers.pop_last() {
+            if !is_drawn {
+                steps.insert(at, self.own_work(scope.frame.component));
+            }
+            let call = steps[at].calls()[0];
+            let callee = call.target.component;
+            let cited = call.frame.and_then(|at| self.frames[at].message);
+            let place = cited.map_or(self.graph.title(callee), |it| self.cite(it));
             let mut lists = Vec::new();
             for lane in &lanes {
                 let mut handler = self.handler(lane.nodes, scope);
                 if fragment.operator == Operator::Break && !exits(&handler) {
                     handler.push(Act::Return.into());
                 }
-                let call = steps[at].calls()[0];
-                let cited = call.frame.and_then(|at| self.frames[at].message);
-                let place = cited.map_or(String::new(), |it| format!("after {}", self.cite(it)));
-                self.note(BY_FAILURE, format!("{} {place}", quoted(&lane.branch.label)));
+                self.note(BY_FAILURE, format!("{} after {place}", quoted(&lane.branch.label)));
+                // Callers can have a part of the branch too, but its timeout is not theirs.
+                if !self.decisions.contains_key(&lane.branch.id) {
+                    self.set_timeout(scope.frame, callee, &lane.branch.label);
+                }
                 self.decide(lane, scope, &handler);
-                self.set_timeout(scope, call.target, &lane.branch.label);
                 if let Some(text) = &lane.branch.retry {
                     self.set_retries(scope, call.target, text);
                 }
                 lists.push(handler);
             }
-            let labels = Vec::from_iter(lanes.iter().map(|lane| quoted(&lane.branch.label)));
+            let labels =
+                Vec::from_iter(lanes.iter().map(|it| located(&it.branch.label, it.branch.line)));
             if lists.iter().any(|list| targets_of(list) != targets_of(&lists[0])) {
                 self.note(SHARED, labels.join(" and "));
             }
             let why = format!("{} means that this fails", labels.join(" or "));
             let between = steps.iter().take(start).skip(at + 1).map(Step::calls);
             between.filter_map(|it| it.first()?.frame).for_each(|it| self.note_call(SKIPPED, it));
-            catch(steps, at, one_of(lists, SAME_FAILURE), &why, scope.is_last);
-        }
-        if !unexplained.is_empty() {
-            let has_usual = is_optional || !scope.is_handler || unexplained.len() < parts.len();
-            let mut branches = self.branches(&unexplained, fragment, has_usual, scope);
-            let usual = steps.split_off(start.min(steps.len()));
-            steps.extend(
-                branches.extract_if(.., |branch| branch.is_guard).map(Alternative::into_guard),
-            );
-            match &mut branches[..] {
-                [_, .., last] => {
-                    last.steps.extend(usual);
-                    steps.extend(choose(branches));
-                }
-                _ => steps.extend(usual),
+
+            // If the callee is down, the first of several calls in a row already fails.
+            let is_down = self.graph.kind(callee) == Kind::Store
+                || lanes.iter().any(|lane| lane.outcome == Outcome::Outage);
+            let is_alike = |step: &Step| matches!(step.act, Act::Call(_)) && step.uses(callee);
+            let free = handlers.last_key_value().map_or(0, |((place, _), _)| place + 1).min(at);
+            let alike = steps[free..=at].iter().rev().take_while(|step| is_alike(step)).count();
+            if is_down && alike > 1 {
+                let subject = Step::group(steps.drain(at + 1 - alike..=at).collect());
+                at -= alike - 1;
+                steps.insert(at, subject);
             }
+            catch(steps, at, one_of(lists, SAME_FAILURE), &why, scope.is_last);
         }
     }
 

@@ -15,22 +15,25 @@ use language::limits::{DEPTH, PARTS, REPETITIONS};
 
 use super::calls::{Frame, LOOKAHEAD, Node};
 use super::wording::{self, Outcome};
-use super::{Branch, Fragment, Item, Message, Operator, messages};
+use super::{Branch, DrawnTime, Fragment, Item, Message, Operator, messages};
 use crate::complete::work;
-use crate::graph::{Act, Arrow, Call, Graph, Meaning, Operation, Setting, Step, Target, fails};
-use crate::kind::Kind;
+use crate::graph::{Act, Arrow, Call, Graph, Meaning, Operation, Policy, Setting};
+use crate::graph::{Step, Target, fails};
+use crate::kind::{Guess, Kind};
 use crate::mermaid::{labels, list};
 use crate::names::one_line;
+use crate::words::has_word;
 use choices::{Decision, can_run_out, catch, mute_caught_rejections};
 
 /// How often a loop runs, unless the diagram says so.
 const TIMES: u16 = 3;
 const RETRIED: &str = "Retries of the call that fails replace these branches and their messages";
 const CAPPED: &str = "The design has fewer retries than are drawn";
-const OUTLASTING: &str = "Callers whose timeouts are guessed may give up before these expire";
+const UNUSED: &str = "The design does not use these timeouts and periods";
 const POLLED: &str =
     "These loops can run out without their response, and then go on with what follows";
-const HANDLED: &str = "What is drawn after these errors runs only if their call fails";
+const HANDLED: &str = "These tell of a failure, so what follows runs only if a call fails";
+const ADDED: &str = "These blocks are added";
 
 /// Where in its frame a list of nodes is.
 #[derive(Clone, Copy)]
@@ -63,7 +66,13 @@ struct Builder<'a> {
 }
 
 /// Adds the operations of some frames.
-pub fn add<'a>(graph: &'a mut Graph, frames: &'a [Frame<'a>], items: &[Item], attempts: &[Branch]) {
+pub fn add<'a>(
+    graph: &'a mut Graph,
+    frames: &'a [Frame<'a>],
+    items: &[Item],
+    attempts: &[Branch],
+    times: &[DrawnTime],
+) {
     let targets = frames.iter().map(|frame| frame.operation).collect();
     let mut builder = Builder {
         graph,
@@ -78,9 +87,10 @@ pub fn add<'a>(graph: &'a mut Graph, frames: &'a [Frame<'a>], items: &[Item], at
         builder.frame(at);
     }
 
+    times.iter().take(LOOKAHEAD).for_each(|time| builder.place_timeout(time));
     builder.audit(items);
-    for Branch { label, items, .. } in attempts {
-        builder.note(RETRIED, quoted(label));
+    for Branch { label, line, items, .. } in attempts {
+        builder.note(RETRIED, located(label, *line));
         messages(items).for_each(|message| builder.note(RETRIED, builder.cite(message)));
     }
     let graph = builder.graph;
@@ -91,6 +101,9 @@ pub fn add<'a>(graph: &'a mut Graph, frames: &'a [Frame<'a>], items: &[Item], at
     for (at, component) in graph.components.iter_mut().enumerate() {
         if !component.guess.kind.is_passive() {
             component.operations.reverse();
+            for operation in &mut component.operations {
+                operation.retain_calls(|call| call.frame.is_none_or(|at| !frames[at].is_outbox));
+            }
             counts.insert(at, component.operations.len());
         }
     }
@@ -120,8 +133,12 @@ fn targets_of(steps: &[Step]) -> Vec<Target> {
     steps.iter().flat_map(Step::calls).map(|call| call.target).collect()
 }
 
-pub fn quoted(text: &str) -> String {
+fn quoted(text: &str) -> String {
     format!("“{}”", one_line(if text.is_empty() { "else" } else { text }, 40))
+}
+
+fn located(text: &str, line: usize) -> String {
+    format!("{} in line {line}", quoted(text))
 }
 
 /// One of some lists of steps, where nothing says which.
@@ -145,9 +162,9 @@ fn one_of(mut lists: Vec<Vec<Step>>, why: &str) -> Vec<Step> {
 impl<'a> Builder<'a> {
     fn frame(&mut self, at: usize) {
         let frame = &self.frames[at];
-        let component = frame.component;
+        let component = self.block(frame);
         let kind = self.graph.kind(component);
-        let is_entry = at == component;
+        let is_entry = at == frame.component;
         if kind.is_passive() || is_entry && !has_calls(&frame.nodes) {
             return;
         }
@@ -170,12 +187,14 @@ impl<'a> Builder<'a> {
         for event in &frame.events {
             let consumer = self.graph.consumer(component, *event);
             let later = std::mem::take(&mut self.graph[consumer].steps);
-            let lists =
-                [steps.clone(), later].into_iter().filter(|steps| !targets_of(steps).is_empty());
+            let [own, others] = [&steps, &later].map(|steps| targets_of(steps));
             self.targets[at] = Some(consumer);
-            self.graph[consumer].steps = match Vec::from_iter(lists) {
-                lists if lists.is_empty() => steps.clone(),
-                lists => one_of(lists, "the diagram shows several reactions to this event"),
+            self.graph[consumer].steps = if own.starts_with(&others) {
+                steps.clone()
+            } else if others.starts_with(&own) {
+                later
+            } else {
+                one_of(vec![steps.clone(), later], "the event is drawn with several reactions")
             };
         }
         if frame.events.is_empty() {
@@ -183,10 +202,41 @@ impl<'a> Builder<'a> {
         }
     }
 
+    /// The block that takes the steps of a frame. A load cannot be called, and an operation ends with its response.
+    fn block(&mut self, frame: &Frame) -> usize {
+        let own = frame.component;
+        if self.graph.kind(own) == Kind::Load && frame.caller.is_some() {
+            self.annex(own, "inbox", Kind::External, "the notifications that it gets")
+        } else if frame.is_background {
+            self.annex(own, "background", Kind::Service, "its steps after the response")
+        } else {
+            own
+        }
+    }
+
+    /// A step for a participant's own work, since a `try` needs a call.
+    fn own_work(&mut self, participant: usize) -> Step {
+        let block = self.annex(participant, "work", Kind::Service, "its own work, which can fail");
+        let target = self.graph.operation(block, "process");
+        self.graph[target].steps = Vec::from_iter(work(Kind::Service));
+        Call::from(target).into()
+    }
+
+    /// A further block for a participant, which is added on first use.
+    fn annex(&mut self, participant: usize, word: &str, kind: Kind, purpose: &str) -> usize {
+        let label = format!("{} {word}", self.graph.components[participant].title());
+        self.note(ADDED, format!("{label} for {purpose}"));
+        let at = self.graph.component(&format!("{participant}: {word}"));
+        self.graph.components[at].label = label;
+        self.graph.components[at].guess = Guess::stated(kind, format!("added for {purpose}"));
+        self.graph.components[at].settings = self.graph.components[participant].settings.clone();
+        at
+    }
+
     /// The same message is the same operation, unless it leads to other calls. One that is drawn again is often cut short.
     fn operation(&mut self, frame: &Frame, steps: Vec<Step>, is_entry: bool) -> Target {
-        let namesakes =
-            self.known.entry((frame.component, wording::essence(frame.text))).or_default();
+        let component = self.block(frame);
+        let namesakes = self.known.entry((component, wording::essence(frame.text))).or_default();
         let calls = targets_of(&steps);
         for &target in namesakes.iter().filter(|_| !is_entry) {
             let others = targets_of(&self.graph[target].steps);
@@ -198,8 +248,8 @@ impl<'a> Builder<'a> {
             }
         }
 
-        let operations = &mut self.graph.components[frame.component].operations;
-        let target = Target { component: frame.component, operation: operations.len() };
+        let operations = &mut self.graph.components[component].operations;
+        let target = Target { component, operation: operations.len() };
         let name = wording::operation_name(frame.text, "handle");
         operations.push(Operation { name, steps, is_entry, ..Operation::default() });
         namesakes.push(target);
@@ -215,33 +265,27 @@ impl<'a> Builder<'a> {
     fn extend(&mut self, steps: &mut Vec<Step>, nodes: &'a [Node<'a>], scope: Scope<'a>) {
         for (at, node) in nodes.iter().enumerate() {
             let rest = &nodes[at + 1..];
+            if let Some(sign) = self.sign_of_failure(nodes, at, scope) {
+                if !matches!(steps.last(), Some(Step { act: Act::Call(_) | Act::Send(_), .. })) {
+                    steps.push(self.own_work(scope.frame.component));
+                }
+                let loops = scope.frame.path.iter().map(|(_, branch)| &branch.label);
+                let texts = response(nodes).into_iter().chain([sign]).map(|it| &it.text);
+                let mut retries = texts.chain(loops).filter(|text| wording::is_retry(text));
+                if let Some(text) = retries.find(|text| labels::retries(text).is_some()) {
+                    self.set_retries(scope, targets_of(&steps[steps.len() - 1..])[0], text);
+                }
+                let handler = self.handler(&nodes[at..], scope);
+                self.note(HANDLED, self.cite(sign));
+                let why = format!("{} means that this fails", quoted(&sign.text));
+                return catch(steps, steps.len() - 1, handler, &why, scope.is_last);
+            }
             match node {
                 Node::Call { frame, is_sent, why } => {
                     let Some(target) = self.targets[*frame] else { continue };
                     let call = Call { frame: Some(*frame), ..target.into() };
                     let act = if *is_sent { Act::Send(call) } else { Act::Call(vec![call]) };
                     steps.push(Step { why: why.clone(), ..act.into() });
-                    let timer = self.frames[*frame].message.and_then(|it| it.timer.as_deref());
-                    self.set_timeout(scope, call.target, timer.unwrap_or_default());
-                    self.set_timeout(scope, call.target, self.frames[*frame].text);
-                }
-                // A diagram without a choice can show just the failure, and what follows it.
-                Node::Heard(message)
-                    if message.outcome()
-                        >= Some(if self.undoes(rest) {
-                            Outcome::Rejection
-                        } else {
-                            Outcome::Error
-                        })
-                        && matches!(nodes[..at].last(), Some(Node::Call { .. }))
-                        && (has_calls(rest) || response(rest).is_some())
-                        && self.graph.kind(scope.frame.component) != Kind::Load
-                        && scope.depth < DEPTH =>
-                {
-                    let handler = self.handler(rest, scope);
-                    self.note(HANDLED, self.cite(message));
-                    let why = format!("this is what follows {}", quoted(&message.text));
-                    return catch(steps, steps.len() - 1, handler, &why, scope.is_last);
                 }
                 Node::Heard(_) | Node::Response(_) => {}
                 Node::Fragment(fragment, lanes) => {
@@ -263,32 +307,63 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Whether a consumer makes a call that is drawn from its broker.
-    fn is_dead_letter(&self, frame: usize) -> bool {
-        let Frame { message, caller, .. } = self.frames[frame];
-        message.zip(caller).is_some_and(|(it, caller)| it.from != self.frames[caller].component)
-    }
-
-    /// The arrow that holds the settings of the calls of an operation.
-    fn arrow(&mut self, scope: Scope, callee: Target) -> &mut Arrow {
-        let (from, to) = (scope.frame.component, callee.component);
-        let arrows = &mut self.graph.arrows;
-        match arrows
-            .iter()
-            .position(|arrow| (arrow.from, arrow.to, arrow.meaning) == (from, to, Meaning::Uses))
-        {
-            Some(known) => &mut arrows[known],
-            None => arrows.push_mut(Arrow::new(from, to, Meaning::Uses)),
+    /// A diagram without a choice can show just the failure: as an error that steps follow, or as a dead letter.
+    fn sign_of_failure(&self, nodes: &[Node<'a>], at: usize, scope: Scope) -> Option<&'a Message> {
+        let rest = &nodes[at + 1..];
+        match nodes[at] {
+            Node::Heard(message) => {
+                let least = if self.undoes(rest) { Outcome::Rejection } else { Outcome::Error };
+                let is_sign = message.outcome() >= Some(least)
+                    && matches!(nodes[..at].last(), Some(Node::Call { .. }))
+                    && (has_calls(rest) || response(rest).is_some())
+                    && self.graph.kind(scope.frame.component) != Kind::Load;
+                (is_sign && scope.depth < DEPTH).then_some(message)
+            }
+            Node::Call { frame, .. } if scope.depth == 0 && !scope.frame.events.is_empty() => {
+                self.frames[frame].message.filter(|_| self.frames[frame].is_dead)
+            }
+            _ => None,
         }
     }
 
-    fn set_timeout(&mut self, scope: Scope, callee: Target, text: &str) {
-        if let Some(timeout) = labels::timeout(text) {
-            // Guessed timeouts begin at a second.
-            if scope.frame.is_awaited && timeout >= kernel::time::Duration::secs(1) {
-                self.note(OUTLASTING, quoted(text));
-            }
-            let policy = &mut self.arrow(scope, callee).policy;
+    /// The settings of the calls of a component, which an arrow holds.
+    fn policy(&mut self, caller: &Frame, to: usize) -> &mut Policy {
+        let from = self.block(caller);
+        let arrows = &mut self.graph.arrows;
+        let is_own = |it: &Arrow| (it.from, it.to, it.meaning) == (from, to, Meaning::Uses);
+        match arrows.iter().position(is_own) {
+            Some(known) => &mut arrows[known].policy,
+            None => &mut arrows.push_mut(Arrow::new(from, to, Meaning::Uses)).policy,
+        }
+    }
+
+    /// Gives a timeout to the nearest call between its participants: the last one, or the next if it is just set.
+    fn place_timeout(&mut self, DrawnTime { line, ends, text }: &DrawnTime) {
+        let frames = self.frames;
+        let ends = Vec::from_iter(ends.iter().filter_map(|id| self.graph.find(id)));
+        let calls = frames.iter().filter_map(|it| Some((it.message?, &frames[it.caller?])));
+        let is_between = |call: &Message| ends.iter().all(|end| [call.from, call.to].contains(end));
+        let is_ahead = has_word(text, "set setup start");
+        let nearest = calls.rev().filter(|(call, _)| is_between(call)).min_by_key(|(call, _)| {
+            let is_other_side = call.line != *line && (call.line > *line) != is_ahead;
+            (!ends.contains(&call.from), is_other_side, call.line.abs_diff(*line))
+        });
+
+        let timeout = wording::timeout(text);
+        let is_used =
+            timeout.is_some() && self.graph.arrows.iter().any(|it| it.policy.timeout == timeout);
+        match nearest.filter(|_| timeout.is_some() && !ends.is_empty()) {
+            // An error that is passed on repeats the timeout of an inner call.
+            Some((call, _)) if is_used && ends == [call.to, call.from] => {}
+            Some((call, caller)) => self.set_timeout(caller, call.to, text),
+            None if is_used => {}
+            None => self.note(UNUSED, located(text, *line)),
+        }
+    }
+
+    fn set_timeout(&mut self, caller: &Frame, callee: usize, text: &str) {
+        if let Some(timeout) = wording::timeout(text) {
+            let policy = self.policy(caller, callee);
             policy.timeout = Some(timeout);
             policy.explain(&format!("the diagram says {}", quoted(text)));
         }
@@ -300,7 +375,7 @@ impl<'a> Builder<'a> {
         if stated > Some(retries) {
             self.note(CAPPED, format!("{retries} for {}", quoted(text)));
         }
-        let policy = &mut self.arrow(scope, callee).policy;
+        let policy = self.policy(scope.frame, callee.component);
         policy.settings.push(Setting::new(keys::RETRIES, retries));
         policy.states_retries |= stated.is_some();
         policy.explain(&format!("the diagram says {}", quoted(text)));

@@ -155,7 +155,8 @@ impl<P: Pattern> Handlers for ClusterModel<P> {
 
         let state_of = |machine: &Machine<P>| Some(self.pattern.state(machine.node.as_ref()?));
         let state_before = state_of(&machine);
-        let cause = Cause::of(&event);
+        let mut cause = Cause::NONE;
+        cause.set(&event);
         let mut effects = Effects::default();
         let mut messages = Slab::new();
         let subject = Subject {

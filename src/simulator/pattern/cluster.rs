@@ -38,17 +38,20 @@ impl<P: Pattern> Cause<P> {
     /// No event of the node, such as a crash.
     pub const NONE: Cause<P> = Cause { trigger: Trigger::Other, message: None };
 
-    /// An event that is about to be handled.
+    /// Becomes an event that is about to be handled. A new `Cause` would be copied with all its room for a message.
     #[inline]
-    pub fn of(event: &Event<P>) -> Cause<P> {
-        match event {
-            Event::Message(from, message) => Cause {
-                trigger: Trigger::Message(message.kind(), *from),
-                message: P::CHECKS_MESSAGES.then(|| (*from, message.clone())),
-            },
-            Event::Timer(timer) => Cause { trigger: Trigger::Timer(timer.kind()), message: None },
-            Event::Boot | Event::Input(_) => Cause::NONE,
-        }
+    pub fn set(&mut self, event: &Event<P>) {
+        self.message = None;
+        self.trigger = match event {
+            Event::Message(from, message) => {
+                if P::CHECKS_MESSAGES {
+                    self.message = Some((*from, message.clone()));
+                }
+                Trigger::Message(message.kind(), *from)
+            }
+            Event::Timer(timer) => Trigger::Timer(timer.kind()),
+            Event::Boot | Event::Input(_) => Trigger::Other,
+        };
     }
 }
 

@@ -124,13 +124,13 @@ pub(crate) fn call<P: Pattern>(
     event: Event<P>,
     cx: &mut Cx<P>,
 ) {
-    match (event, node) {
-        (Event::Boot, node) => *node = Some(pattern.boot(disk, cx)),
-        (Event::Message(from, msg), Some(node)) => pattern.on_message(node, disk, from, msg, cx),
-        (Event::Timer(timer), Some(node)) => pattern.on_timer(node, disk, timer, cx),
-        (Event::Input(input), Some(node)) => pattern.on_input(node, disk, input, cx),
-        (Event::Message(..) | Event::Timer(_) | Event::Input(_), None) => {
-            cx.bug("an event was passed to a node that is down");
+    match event {
+        Event::Boot => *node = Some(pattern.boot(disk, cx)),
+        Event::Message(from, msg) if let Some(node) = node => {
+            pattern.on_message(node, disk, from, msg, cx)
         }
+        Event::Timer(timer) if let Some(node) = node => pattern.on_timer(node, disk, timer, cx),
+        Event::Input(input) if let Some(node) = node => pattern.on_input(node, disk, input, cx),
+        _ => cx.bug("an event was passed to a node that is down"),
     }
 }

@@ -342,8 +342,9 @@ impl<'a, P: Pattern> Cx<'a, P> {
 
     /// Sends a message to another node.
     pub fn send(&mut self, to: NodeId, msg: P::Msg) {
-        let kind = msg.kind();
+        // Borrowing the message before it is moved would cost a copy.
         let handle = self.messages.insert(msg);
+        let kind = self.messages[handle].kind();
         self.effects().list.push(Effect::Send(to, kind, handle as MessageHandle));
     }
 

@@ -311,7 +311,7 @@ impl<P: Pattern> Protocol for Instance<P> {
                 Err(_) => return host.state,
             },
         };
-        self.members.cause = Cause::of(&event);
+        self.members.cause.set(&event);
         let shown = (P::FIGURE.is_some() && self.illustrated.is_some()).then(|| event.copy());
         let subject = Subject {
             id,

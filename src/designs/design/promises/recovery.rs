@@ -11,7 +11,7 @@
 //! Without actions, the first `once` request stands for the first action; without either, there is no success rate to
 //! compare with.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use kernel::config::PropertyInfo;
 use kernel::ids::NodeId;
@@ -86,8 +86,8 @@ fn outcomes<'a>(design: &Design, cluster: &'a Cluster<Design>, id: NodeId) -> Op
 pub struct Outcomes {
     succeeded: u64,
     failed: u64,
-    /// The requests that have not ended, by when they began.
-    outstanding: BTreeSet<(Time, u32)>,
+    /// The requests that have not ended, in the order in which they began.
+    outstanding: VecDeque<(Time, u32)>,
     /// The last requests and timed-out attempts: when each began, and whether it succeeded.
     recent: VecDeque<(Time, bool)>,
     last_success: Time,
@@ -110,12 +110,14 @@ struct Sample {
 impl Outcomes {
     /// A request begins.
     pub fn begin(&mut self, now: Time, request: u32) {
-        self.outstanding.insert((now, request));
+        self.outstanding.push_back((now, request));
     }
 
     /// A request has ended.
     pub fn end(&mut self, now: Time, began: Time, request: u32, ok: bool) {
-        self.outstanding.remove(&(began, request));
+        if let Ok(index) = self.outstanding.binary_search(&(began, request)) {
+            self.outstanding.remove(index);
+        }
         *if ok { &mut self.succeeded } else { &mut self.failed } += 1;
         self.attempt(now, now.since(began), ok);
         if self.samples.last().is_none_or(|last| now.since(last.at).0 >= WINDOW.0 / 2) {
@@ -218,8 +220,8 @@ fn symptom(design: &Design, audit: &Audit, cluster: &Cluster<Design>) -> Option<
 
 /// Whether a request has waited for long, while no other has succeeded. It may never end.
 fn is_unanswered(outcomes: &Outcomes, long: Duration, now: Time) -> bool {
-    let mut later = outcomes.outstanding.range((outcomes.last_success, 0)..);
-    later.next().is_some_and(|(began, _)| now.since(*began) > long)
+    let earlier = outcomes.outstanding.partition_point(|(began, _)| *began < outcomes.last_success);
+    outcomes.outstanding.get(earlier).is_some_and(|(began, _)| now.since(*began) > long)
 }
 
 /// Compares the success rate of the last window with that before the first action, unless the window has failures

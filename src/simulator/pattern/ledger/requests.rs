@@ -45,6 +45,9 @@ struct Begun(VecDeque<Waiting>);
 
 impl Begun {
     fn find(&self, key: u64) -> Result<usize, usize> {
+        if self.0.back().is_none_or(|last| last.key < key) {
+            return Err(self.0.len());
+        }
         self.0.binary_search_by_key(&key, |request| request.key)
     }
 

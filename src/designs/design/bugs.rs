@@ -1,5 +1,7 @@
 //! Planted bugs, which the properties must catch: for recovery, and for each kind of promise.
 
+use std::sync::Arc;
+
 use kernel::ids::NodeId;
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::{Cx, Pattern};
@@ -75,10 +77,11 @@ const CONFIRMS_UNSTORED_ENTRIES: Mutation<Design> =
 
 const IGNORES_CONDITIONS: Mutation<Design> =
     Mutation::<Design>::Message(|design, node, disk, (from, mut message), cx| {
-        if let Message::Request(Request { body: Body::Statement(statement), .. }) = &mut message
+        if let Message::Request(request) = &mut message
+            && let Body::Statement(statement) = &mut request.body
             && let Verb::Write(write) = &mut statement.verb
         {
-            write.if_unchanged = false;
+            Arc::make_mut(write).if_unchanged = false;
         }
         design.on_message(node, disk, from, message, cx);
     });
@@ -276,12 +279,12 @@ impl Planted for Design {
                        promise reads from products are at most 50ms stale\nuntil 1s",
             mutation: Mutation::<Design>::Message(|design, node, disk, (from, message), cx| {
                 match &message {
-                    Message::Request(
-                        it @ Request {
-                            body: Body::Cache(Query { verb: cache::Verb::Invalidate, .. }),
-                            ..
-                        },
-                    ) => confirm(node, from, it, cx),
+                    Message::Request(request)
+                        if let Body::Cache(Query { verb: cache::Verb::Invalidate, .. }) =
+                            request.body =>
+                    {
+                        confirm(node, from, request, cx)
+                    }
                     _ => design.on_message(node, disk, from, message, cx),
                 }
             }),

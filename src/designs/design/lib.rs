@@ -137,7 +137,7 @@ impl Design {
     }
 
     /// Lets a node handle an event.
-    fn handle(&self, node: &mut Node, disk: &mut Disk, event: Event, kernel: &mut Cx<Design>) {
+    fn handle(&self, node: &mut Node, disk: &mut Disk, mut event: Event, kernel: &mut Cx<Design>) {
         let Node { state, common, observations, deeds, block, .. } = node;
         let Disk { serial, meters, kept, .. } = disk;
         let model = &*self.model;
@@ -152,36 +152,35 @@ impl Design {
         deeds.clear();
 
         // A busy node keeps most of its timers itself, behind one of the kernel. The one that is due may have been cancelled.
-        let event = match event {
-            Event::Timer(Timer::Backlog) => common.backlog.expire(now, kernel).map(Event::Timer),
-            event => Some(event),
+        if let Event::Timer(timer @ Timer::Backlog) = &mut event {
+            let Some(due) = common.backlog.expire(now, kernel) else { return };
+            *timer = due;
+        }
+
+        let tracer = self.tracer.as_ref();
+        let mut cx = Context {
+            model,
+            block,
+            now,
+            kernel,
+            common,
+            meters,
+            observations,
+            deeds,
+            serial,
+            tracer,
         };
-        if let Some(event) = event {
-            let tracer = self.tracer.as_ref();
-            let mut cx = Context {
-                model,
-                block,
-                now,
-                kernel,
-                common,
-                meters,
-                observations,
-                deeds,
-                serial,
-                tracer,
-            };
-            let has_led = state.leads();
-            if let Some(event) = cx.intercept(event) {
-                state.handle(event, kept, &mut cx);
-            }
-            if std::mem::take(&mut cx.common.step_faults.is_crash_due) {
-                state.handle(Event::Crash, kept, &mut cx);
-            }
-            match (has_led, state.leads()) {
-                (Some(false), Some(true)) => meters.promotion = Some((state.term(kept), now)),
-                (Some(true), Some(false)) => meters.demotion = Some(now),
-                _ => {}
-            }
+        let has_led = state.leads();
+        if cx.lets_through(&mut event) {
+            state.handle(&event, kept, &mut cx);
+        }
+        if std::mem::take(&mut cx.common.step_faults.is_crash_due) {
+            state.handle(&Event::Crash, kept, &mut cx);
+        }
+        match (has_led, state.leads()) {
+            (Some(false), Some(true)) => meters.promotion = Some((state.term(kept), now)),
+            (Some(true), Some(false)) => meters.demotion = Some(now),
+            _ => {}
         }
     }
 }

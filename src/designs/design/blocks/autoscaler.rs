@@ -55,9 +55,15 @@ impl Autoscaler {
         }
     }
 
-    pub fn handle(&mut self, event: Event, service: BlockId, declared: &Scaling, cx: &mut Context) {
+    pub fn handle(
+        &mut self,
+        event: &Event,
+        service: BlockId,
+        declared: &Scaling,
+        cx: &mut Context,
+    ) {
         let service = cx.model.block(service);
-        match event {
+        match *event {
             Event::Message(from, Message::Report(report)) => {
                 _ = self.reports.insert(service.index_of(from), report)
             }

@@ -57,10 +57,10 @@ impl State {
         kept.supervisor.on_death(death, cx);
     }
 
-    pub(super) fn handle_dead(&mut self, event: Event, kept: &mut Kept, cx: &mut Context) {
-        match event {
-            Event::Message(from, Message::Request(request)) => {
-                supervisor::refuse(from, &request, cx)
+    pub(super) fn handle_dead(&mut self, event: &Event, kept: &mut Kept, cx: &mut Context) {
+        match *event {
+            Event::Message(from, Message::Request(ref request)) => {
+                supervisor::refuse(from, request, cx)
             }
             Event::Timer(Timer::Lifecycle) | Event::Input(Input::Start) => self.revive(kept, cx),
             Event::Input(Input::Kill) if !kept.supervisor.has_given_up => {

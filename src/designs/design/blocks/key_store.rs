@@ -5,8 +5,8 @@ use crate::runtime::context::Context;
 use crate::runtime::keys::{Grant, KeyQuery, KeyTable};
 use crate::runtime::message::{Body, Message, Outcome, Reply, Status};
 
-pub fn handle(event: Event, keys: &mut KeyTable, cx: &mut Context) {
-    let Event::Message(from, Message::Request(request)) = event else { return };
+pub fn handle(event: &Event, keys: &mut KeyTable, cx: &mut Context) {
+    let Event::Message(from, Message::Request(ref request)) = *event else { return };
     let Body::Key(query) = &request.body else { return };
     let (caller, key) = (request.caller(from), request.origin.idempotency_key());
     let grants = match query {

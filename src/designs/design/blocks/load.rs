@@ -92,14 +92,14 @@ impl Load {
 
     pub fn handle(
         &mut self,
-        event: Event,
+        event: &Event,
         declared: &model::Load,
         kept: &mut Kept,
         cx: &mut Context,
     ) {
-        match event {
-            Event::Message(from, message) => {
-                _ = self.runner.on_message(from, message, &kept.journal, cx)
+        match *event {
+            Event::Message(from, ref message) => {
+                self.runner.on_message(from, message, &kept.journal, cx)
             }
             Event::Timer(timer) => match self.runner.on_timer(timer, cx) {
                 Some(Timer::Arrival | Timer::Think(_)) if !self.is_on => {}

@@ -84,7 +84,7 @@ pub struct Kept {
     pub topics: broker::Topics,
 }
 
-/// Something that happens to a node.
+/// Something that happens to a node. Blocks only borrow it: a message is large, and each move would copy it.
 pub enum Event<'a> {
     Message(NodeId, Message),
     Timer(Timer),
@@ -135,7 +135,7 @@ impl State {
         }
     }
 
-    pub fn handle(&mut self, event: Event, kept: &mut Kept, cx: &mut Context) {
+    pub fn handle(&mut self, event: &Event, kept: &mut Kept, cx: &mut Context) {
         let block = cx.block;
         match (&mut *self, &block.kind, event) {
             (_, _, Event::Timer(Timer::Sample)) => cx.sample(),
@@ -147,7 +147,7 @@ impl State {
             (_, _, Event::Crash) => self.die(Death::Crashed, kept, cx),
             (_, _, Event::Input(Input::Start)) => {}
             (_, _, Event::Message(from, Message::Request(it))) if matches!(it.body, Body::Ping) => {
-                cx.respond(it.caller(from), Ok(Reply::default()));
+                cx.respond(it.caller(*from), Ok(Reply::default()));
             }
             (State::Load(it), Kind::Load(declared), event) => it.handle(event, declared, kept, cx),
             (State::Store(it), Kind::Store(declared), event) => {

@@ -33,7 +33,7 @@ pub enum Verb {
         is_shared: bool,
     },
     LockTable,
-    Write(Box<Write>),
+    Write(Arc<Write>),
     /// Takes the lease of the key for this long. The response has its fencing token.
     Acquire(Duration),
     /// Ends the lease with this token.

@@ -102,37 +102,38 @@ impl Context<'_, '_> {
         }
     }
 
-    /// What the block gets of an event.
+    /// Whether the block gets an event. The timer of a delayed delivery is replaced by that delivery.
     #[inline]
-    pub fn intercept<'e>(&mut self, event: Event<'e>) -> Option<Event<'e>> {
+    pub fn lets_through(&mut self, event: &mut Event) -> bool {
         let faults = &mut self.common.step_faults;
-        match event {
+        match &*event {
             Event::Input(Input::Step(fault)) => {
                 faults.waiting.push(Waiting { fault: fault.clone(), calls: BTreeMap::new() });
             }
             Event::Message(_, Message::Struck(fault)) => {
-                faults.waiting.retain(|waiting| waiting.fault != *fault);
+                faults.waiting.retain(|waiting| waiting.fault != **fault);
             }
-            Event::Timer(Timer::Delayed(serial)) => match faults.held.remove(&serial)? {
-                (broker, delivery @ Message::Deliver(_)) => {
-                    return Some(Event::Message(broker, delivery));
+            Event::Timer(Timer::Delayed(serial)) => match faults.held.remove(serial) {
+                Some((broker, delivery @ Message::Deliver(_))) => {
+                    *event = Event::Message(broker, delivery);
+                    return true;
                 }
-                (callee, request) => self.kernel.send(callee, request),
+                Some((callee, request)) => self.kernel.send(callee, request),
+                None => {}
             },
-            Event::Message(_, Message::Response { call, ref result, .. }) if faults.are_aimed() => {
-                let Some(mishap) = faults.take(Target::Response(call)) else { return Some(event) };
+            Event::Message(_, Message::Response { call, result, .. }) if faults.are_aimed() => {
+                let Some(mishap) = faults.take(Target::Response(*call)) else { return true };
                 if mishap == Mishap::Crash {
                     faults.is_crash_due = true;
-                    self.trace_end(call, result);
+                    self.trace_end(*call, result);
                 }
             }
             Event::Message(broker, Message::Deliver(delivery)) if !faults.waiting.is_empty() => {
-                let delivery = self.strike_delivery(broker, delivery)?;
-                return Some(Event::Message(broker, delivery));
+                return self.lets_delivery_through(*broker, delivery);
             }
-            event => return Some(event),
+            _ => return true,
         }
-        None
+        false
     }
 
     /// What the network gets of a message.
@@ -150,7 +151,7 @@ impl Context<'_, '_> {
         None
     }
 
-    fn strike_delivery(&mut self, broker: NodeId, delivery: Delivery) -> Option<Message> {
+    fn lets_delivery_through(&mut self, broker: NodeId, delivery: &Delivery) -> bool {
         let (model, block) = (self.model, self.block);
         let sender = model.block_of(broker);
         let mut events = delivery.batches.iter().flat_map(|(receipt, events)| {
@@ -165,16 +166,15 @@ impl Context<'_, '_> {
             Some((serial, request, waiting.remove(index).fault))
         });
 
-        let message = Message::Deliver(delivery);
-        let Some((serial, request, fault)) = struck else { return Some(message) };
+        let Some((serial, request, fault)) = struck else { return true };
         let mishap = fault.mishap;
         self.announce(fault, request, None);
         if matches!(mishap, Mishap::LoseRequest | Mishap::Delay(_)) {
-            self.withhold(broker, message, mishap);
-            return None;
+            self.withhold(broker, Message::Deliver(delivery.clone()), mishap);
+            return false;
         }
         self.common.step_faults.aimed.push((Target::Acknowledgement(serial), mishap));
-        Some(message)
+        true
     }
 
     fn withhold(&mut self, peer: NodeId, message: Message, mishap: Mishap) {

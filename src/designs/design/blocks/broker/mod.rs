@@ -140,14 +140,14 @@ impl Broker {
 
     pub fn handle(
         &mut self,
-        event: NodeEvent,
+        event: &NodeEvent,
         declared: &model::Broker,
         disk: &mut Topics,
         cx: &mut Context,
     ) {
         let mut handler = Handler { broker: self, declared, disk, cx };
-        match event {
-            NodeEvent::Message(from, message) => handler.on_message(from, message),
+        match *event {
+            NodeEvent::Message(from, ref message) => handler.on_message(from, message),
             NodeEvent::Timer(timer) => handler.on_timer(timer),
             NodeEvent::Input(input) => handler.broker.faults.apply(input, handler.cx),
             NodeEvent::Crash => {}
@@ -231,17 +231,17 @@ impl Broker {
 }
 
 impl Handler<'_, '_, '_> {
-    fn on_message(&mut self, from: NodeId, message: Message) {
-        match message {
-            Message::Request(request) => self.receive(from, request),
-            Message::Poll(poll) => self.tell(poll.subscription, News::Poll(from, poll)),
+    fn on_message(&mut self, from: NodeId, message: &Message) {
+        match *message {
+            Message::Request(ref request) => self.receive(from, request),
+            Message::Poll(ref poll) => self.tell(poll.subscription, News::Poll(from, poll.clone())),
             Message::Acknowledge(done) => self.tell(done.subscription, News::Acknowledged(done)),
             Message::Disconnected { .. } => {
                 for subscription in 0..self.broker.groups.len() as u16 {
                     self.tell(subscription, News::Disconnected(from));
                 }
             }
-            Message::Mirror(mirror) => self.on_mirror(from, mirror),
+            Message::Mirror(ref mirror) => self.on_mirror(from, mirror.clone()),
             _ => {}
         }
     }

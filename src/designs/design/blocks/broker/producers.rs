@@ -47,7 +47,7 @@ impl Producers {
 }
 
 impl Handler<'_, '_, '_> {
-    pub(super) fn receive(&mut self, from: NodeId, request: Request) {
+    pub(super) fn receive(&mut self, from: NodeId, request: &Request) {
         let caller = request.caller(from);
         if !self.broker.role.leads() {
             let leader = self.presumed_leader();
@@ -55,10 +55,10 @@ impl Handler<'_, '_, '_> {
         }
 
         let cx = &mut *self.cx;
-        let injected = self.broker.faults.latency(topic_of(&request));
+        let injected = self.broker.faults.latency(topic_of(request));
         let latency = injected.unwrap_or(self.declared.latency).draw(cx.rng());
         let (origin, kind) = (request.origin, request.body.kind());
-        let open = Open { from, request, since: cx.now };
+        let open = Open { from, request: request.clone(), since: cx.now };
         let handle = self.broker.producers.requests.insert(cx.next_serial(), open);
         cx.trace_received(handle, (&origin, origin.key), kind, "publish", caller);
         if self.declared.waits_for_followers() {

@@ -95,9 +95,9 @@ impl Cache {
         Cache { past: Unhashed(is_warm.then(past::Past::default)), ..Cache::default() }
     }
 
-    pub fn handle(&mut self, event: Event, declared: &model::Cache, cx: &mut Context) {
-        match event {
-            Event::Message(from, Message::Request(request)) => {
+    pub fn handle(&mut self, event: &Event, declared: &model::Cache, cx: &mut Context) {
+        match *event {
+            Event::Message(from, Message::Request(ref request)) => {
                 let Body::Cache(query) = request.body else { return };
                 let deadline = request.deadline(cx.now);
                 let timeout = cx.policy(request.edge).timeout;

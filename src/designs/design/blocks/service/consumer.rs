@@ -173,7 +173,7 @@ impl<'b> Handler<'_, 'b, '_> {
     pub(super) fn on_delivery(
         &mut self,
         from: NodeId,
-        Delivery { subscription, lag, batches, ends_poll, partitions }: Delivery,
+        &Delivery { subscription, lag, ref batches, ends_poll, partitions }: &Delivery,
     ) {
         let is_its = |operation: &u8| {
             self.source(*operation).is_some_and(|Source { consumer, block, .. }| {
@@ -187,10 +187,10 @@ impl<'b> Handler<'_, 'b, '_> {
         let consumer = &mut self.it.consumers[usize::from(operation)];
         consumer.lag = lag;
         consumer.partitions = partitions;
-        for (receipt, events) in batches {
+        for &(receipt, ref events) in batches {
             // The network may have duplicated the delivery.
             if let Entry::Vacant(entry) = consumer.batches.entry(receipt.serial) {
-                entry.insert(Batch { broker: from, receipt, left: events.into(), done: 0 });
+                entry.insert(Batch { broker: from, receipt, left: events.clone().into(), done: 0 });
                 consumer.buffered.push_back(receipt.serial);
             }
         }

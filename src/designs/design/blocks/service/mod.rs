@@ -99,20 +99,20 @@ impl Service {
 
     pub fn handle(
         &mut self,
-        event: Event,
+        event: &Event,
         declared: &model::Service,
         kept: &mut Kept,
         cx: &mut Context,
     ) {
         let phase = self.process.phase;
         let mut handler = Handler { it: self, declared, kept, cx };
-        match event {
-            Event::Message(from, Message::Request(request)) => handler.receive(from, request),
+        match *event {
+            Event::Message(from, Message::Request(ref request)) => handler.receive(from, request),
             // Only the process could read its log of decisions, so prepared transactions keep waiting.
             Event::Message(from, Message::Inquire(_)) if handler.it.process.is_killed() => {
                 handler.disconnect(from)
             }
-            Event::Message(from, message) => handler.on_message(from, message),
+            Event::Message(from, ref message) => handler.on_message(from, message),
             Event::Timer(timer) => handler.on_timer(timer),
             Event::Input(input) => handler.on_input(input),
             Event::Crash => handler.die(Death::Crashed),
@@ -173,14 +173,15 @@ impl Service {
 }
 
 impl Handler<'_, '_, '_> {
-    fn on_message(&mut self, from: NodeId, message: Message) {
-        match self.it.runner.on_message(from, message, &self.kept.journal, self.cx) {
-            Some(Message::Discover) => self.on_discover(from),
-            Some(Message::Rollout(progress)) => self.on_progress(from, progress),
-            Some(Message::Scale(replicas)) => self.scale(replicas),
+    fn on_message(&mut self, from: NodeId, message: &Message) {
+        self.it.runner.on_message(from, message, &self.kept.journal, self.cx);
+        match *message {
+            Message::Discover => self.on_discover(from),
+            Message::Rollout(progress) => self.on_progress(from, progress),
+            Message::Scale(replicas) => self.scale(replicas),
             _ if !self.it.process.is_serving() => {}
-            Some(Message::Deliver(delivery)) => self.on_delivery(from, delivery),
-            Some(Message::Heartbeat(term)) => self.on_heartbeat(from, term),
+            Message::Deliver(ref delivery) => self.on_delivery(from, delivery),
+            Message::Heartbeat(term) => self.on_heartbeat(from, term),
             _ => {}
         }
     }
@@ -245,10 +246,10 @@ impl Handler<'_, '_, '_> {
         }
     }
 
-    fn receive(&mut self, from: NodeId, request: Request) {
+    fn receive(&mut self, from: NodeId, request: &Request) {
         let caller = request.caller(from);
         if !self.it.process.is_serving() {
-            return supervisor::refuse(from, &request, self.cx);
+            return supervisor::refuse(from, request, self.cx);
         }
         let Body::Operation(operation, value) = request.body else {
             let needs_worker = self.it.threads.is_limited()

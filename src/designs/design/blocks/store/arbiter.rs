@@ -77,12 +77,12 @@ impl Arbiter {
 
     pub fn handle(
         &mut self,
-        event: Event,
+        event: &Event,
         store: BlockId,
         rulings: &mut Rulings,
         cx: &mut Context,
     ) {
-        let Event::Message(from, Message::Arbitration(message)) = event else { return };
+        let Event::Message(from, Message::Arbitration(ref message)) = *event else { return };
         let block = cx.model.block(store);
         let Kind::Store(store) = &block.kind else { return };
         let shard = block.index_of(from) / store.replicas;
@@ -90,7 +90,7 @@ impl Arbiter {
         let known = rulings.entry(shard).or_default();
         let heard = self.heard.entry(shard).or_insert(self.started);
 
-        match message {
+        match *message {
             Arbitration::Report(report) if (report.term, report.at) >= (known.term, known.at) => {
                 (*known, *heard) = (report, cx.now);
             }

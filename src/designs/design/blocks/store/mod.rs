@@ -183,22 +183,25 @@ impl Store {
 
     pub fn handle(
         &mut self,
-        event: Event,
+        event: &Event,
         declared: &model::Store,
         kept: &mut Kept,
         cx: &mut Context,
     ) {
         let mut handler =
             Handler { it: self, declared, data: &mut kept.data, term: &mut kept.term, cx };
-        match event {
-            Event::Message(from, Message::Request(request)) => handler.receive(from, request),
-            Event::Message(from, message) => {
-                match handler.it.calls.on_message(from, message, handler.cx) {
-                    Some(Message::Abort(id)) => handler.on_abort(id),
-                    Some(Message::Disconnected { serial }) => handler.on_disconnected(from, serial),
-                    Some(Message::Replication(message)) => handler.on_replication(from, message),
-                    Some(Message::Arbitration(message)) => handler.on_arbitration(message),
-                    Some(Message::Quorum(message)) => handler.on_quorum(from, message),
+        match *event {
+            Event::Message(from, Message::Request(ref request)) => handler.receive(from, request),
+            Event::Message(from, ref message) => {
+                handler.it.calls.on_message(from, message, handler.cx);
+                match *message {
+                    Message::Abort(id) => handler.on_abort(id),
+                    Message::Disconnected { serial } => handler.on_disconnected(from, serial),
+                    Message::Replication(ref message) => {
+                        handler.on_replication(from, message.clone())
+                    }
+                    Message::Arbitration(ref message) => handler.on_arbitration(message.clone()),
+                    Message::Quorum(ref message) => handler.on_quorum(from, message.clone()),
                     _ => {}
                 }
             }
@@ -329,10 +332,11 @@ impl Handler<'_, '_, '_> {
         }
     }
 
-    fn receive(&mut self, from: NodeId, request: Request) {
+    fn receive(&mut self, from: NodeId, request: &Request) {
         let (caller, deadline, now) =
             (request.caller(from), request.deadline(self.cx.now), self.cx.now);
-        let Request { body: Body::Statement(statement), edge, mut origin, .. } = request else {
+        let Request { body: Body::Statement(ref statement), edge, mut origin, .. } = *request
+        else {
             return;
         };
         let needs_primary = !matches!(
@@ -354,7 +358,7 @@ impl Handler<'_, '_, '_> {
             caller,
             edge,
             origin,
-            statement,
+            statement: statement.clone(),
             since: now,
             deadline,
             worker: None,

@@ -123,20 +123,15 @@ impl Calls {
         true
     }
 
-    /// Handles the messages that are about calls, and returns the others.
-    pub fn on_message(
-        &mut self,
-        from: NodeId,
-        message: Message,
-        cx: &mut Context,
-    ) -> Option<Message> {
+    /// Handles the messages that are about calls, and ignores the others.
+    pub fn on_message(&mut self, from: NodeId, message: &Message, cx: &mut Context) {
         let (model, sender) = (cx.model, cx.model.block_of(from));
         let edge = || {
             model
                 .edge_between(cx.block_id(), model.node_blocks[from.index()])
                 .map(|it| model.edge(it))
         };
-        match message {
+        match *message {
             Message::Response { call, attempt, result } => {
                 self.on_response(call, attempt, sender.index_of(from), result, cx)
             }
@@ -145,19 +140,19 @@ impl Calls {
             }
             Message::Filling { call, attempt, within } => self.extend(call, attempt, within, cx),
             Message::Endpoint { is_ready, since, is_wanted } => {
-                let edge = edge()?;
+                let Some(edge) = edge() else { return };
                 if !edge.policy.has_discovery && !is_ready && is_wanted.0 {
-                    return None;
+                    return;
                 }
                 let endpoints = &mut self.clients[edge.slot].endpoints;
                 endpoints.announced(sender.index_of(from), is_ready, since, &edge.policy, cx.now);
             }
             Message::Promoted(term) => {
-                self.clients[edge()?.slot].endpoints.promoted(sender.index_of(from), term, sender)
+                let Some(edge) = edge() else { return };
+                self.clients[edge.slot].endpoints.promoted(sender.index_of(from), term, sender)
             }
-            other => return Some(other),
+            _ => {}
         }
-        None
     }
 
     /// A response to an attempt that the caller has given up is dropped, unless the edge accepts late successes.

@@ -192,22 +192,21 @@ impl Runner {
         }
     }
 
-    /// Handles the messages about calls and transactions, and returns the others.
+    /// Handles the messages about calls and transactions, and ignores the others.
     pub fn on_message(
         &mut self,
         from: NodeId,
-        message: Message,
+        message: &Message,
         journal: &Journal,
         cx: &mut Context,
-    ) -> Option<Message> {
-        match self.calls.on_message(from, message, cx)? {
+    ) {
+        match *message {
             // A transaction that is neither open nor decided will never commit: presumed abort.
             Message::Inquire(id)
                 if self.active.contains(&id.serial) || journal.decisions.contains_key(&id) => {}
             Message::Inquire(id) => cx.send(from, Message::Abort(id)),
-            other => return Some(other),
+            _ => self.calls.on_message(from, message, cx),
         }
-        None
     }
 
     /// Takes a task off its core and out of its transactions, so that it can be removed. Returns false for a saga or a

@@ -1,5 +1,7 @@
 //! The steps that call other blocks: their requests, the cache in front of them, and their results.
 
+use std::sync::Arc;
+
 use common::unhashed::Unhashed;
 use kernel::time::{Duration, Time};
 
@@ -399,7 +401,7 @@ fn outgoing(task: &Task, owner: Owner, request: &Request, nth: u8, cx: &Context)
                     .map(|(edge, topic, it)| (*edge, about_row(event(*topic, it))))
                     .collect(),
             };
-            statement(Verb::Write(Box::new(write)), Source::Primary)
+            statement(Verb::Write(Arc::new(write)), Source::Primary)
         }
         Query::Get => cached(cache::Verb::Get),
         Query::Set(tree::Verb::Write, value) => {

@@ -19,7 +19,8 @@ use crate::model::{BlockId, EdgeId, Key, Policy};
 /// A message between two nodes.
 #[derive(Clone, Debug, Hash)]
 pub enum Message {
-    Request(Request),
+    /// Boxed, since it is twice as large as any other, and each message and timer is moved several times.
+    Request(Box<Request>),
     Response {
         call: Handle,
         attempt: u16,

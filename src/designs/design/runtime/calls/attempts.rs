@@ -119,7 +119,7 @@ impl Calls {
         let (to, attempt) = (cx.callee(edge).node(index), call.attempt);
         let request = Request { call: handle, attempt, edge, origin, left, timeout, body };
         cx.trace(|| Event::Sent { span: handle.serial, attempt, to, is_hedged: nth > 0 });
-        cx.send(to, Message::Request(request));
+        cx.send(to, Message::Request(Box::new(request)));
         true
     }
 

@@ -3,7 +3,7 @@
 
 use super::list;
 use crate::corpora::{self, number};
-use common::limiter::gcra::{Gcra, Quota};
+use common::limiter::gcra::Gcra;
 use common::limiter::rate::Rate;
 use common::limiter::token_bucket::{Bucket, TokenBucket};
 use kernel::time::{Duration, Time};
@@ -73,7 +73,8 @@ fn the_token_bucket_grants_as_envoy_s_does() {
 fn gcra_decides_as_redis_cell_does() {
     let file = corpora::json("vectors/gcra_redis_cell.json");
     let limit = number(&file["quota"]["limit"]) as u32;
-    let quota = Quota { rate: Rate { count: 1, per: Duration::secs(1) }, limit, capped: true };
+    let quota =
+        Bucket { rate: Rate { count: 1, per: Duration::secs(1) }, burst: limit, capped: true };
     let mut gcra = Gcra::default();
     assert_eq!(list(&file["cases"]).len(), 15);
     for case in list(&file["cases"]) {

@@ -71,7 +71,7 @@ fn show_limiter(params: &RateLimiter, limiter: &Limiter, view: &mut NodeView) {
         Algorithm::FixedWindow(window) => ("counted", window.count().into(), limit),
         Algorithm::SlidingLog(log) => ("logged", log.count().into(), limit),
         Algorithm::SlidingCounter(counter) => ("counted", counter.count().into(), limit),
-        Algorithm::Gcra(gcra) => ("ahead", gcra.thousandths(&params.quota(), now) / 1_000, burst),
+        Algorithm::Gcra(gcra) => ("ahead", gcra.thousandths(&params.bucket(), now) / 1_000, burst),
     };
     view.field(name, format_args!("{level} of {most}"));
 }

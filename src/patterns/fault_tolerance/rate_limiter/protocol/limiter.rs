@@ -5,7 +5,7 @@
 use super::*;
 use crate::rate_limiter::{FIXED_WINDOW, LEAKY_BUCKET, SLIDING_COUNTER, SLIDING_LOG, TOKEN_BUCKET};
 use common::limiter::fixed_window::FixedWindow;
-use common::limiter::gcra::{Gcra, Quota};
+use common::limiter::gcra::Gcra;
 use common::limiter::leaky_bucket::{Leak, LeakyBucket};
 use common::limiter::rate::Rate;
 use common::limiter::sliding_counter::SlidingCounter;
@@ -171,7 +171,7 @@ impl Algorithm {
             Algorithm::FixedWindow(counter) => counter.take(limit, params.window, now),
             Algorithm::SlidingLog(log) => log.take(limit, params.window, now),
             Algorithm::SlidingCounter(counter) => counter.take(limit, params.window, now),
-            Algorithm::Gcra(gcra) => gcra.take(&params.quota(), 1, now),
+            Algorithm::Gcra(gcra) => gcra.take(&params.bucket(), 1, now),
         };
         passes.then_some(now)
     }
@@ -201,9 +201,5 @@ impl RateLimiter {
 
     fn leak(&self) -> Leak {
         Leak { rate: self.rate(), room: self.burst.into() }
-    }
-
-    pub(crate) fn quota(&self) -> Quota {
-        Quota { rate: self.rate(), limit: self.burst.into(), capped: self.burst_cap }
     }
 }

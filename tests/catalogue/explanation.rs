@@ -80,7 +80,7 @@ fn check(scenario: &Scenario, sim: &dyn Sim, context: &str) -> Vec<Event> {
 
 fn check_numbers(sim: &dyn Sim, events: &[Event], size: (f64, f64), context: &str) {
     let layout =
-        Layout::labelled(sim.info(), sim.labels(), sim.roles(), &sim.frame().partition, size, &[]);
+        Layout::labelled(sim.info(), sim.labels(), sim.roles(), &sim.frame().partition, size);
     let marks = place(&layout, events, &[]);
     for (number, event) in (1..).zip(events) {
         let can_be_seen =

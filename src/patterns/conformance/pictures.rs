@@ -120,7 +120,7 @@ pub(crate) fn nothing_overlaps(suite: &Conformance, failures: &mut Failures) {
 
 fn placed(info: &Info, frame: &Frame, size: (f64, f64)) -> Layout {
     let roles: Vec<u8> = frame.nodes.iter().map(|node| node.role).collect();
-    Layout::labelled(info, &frame.labels, &roles, &frame.partition, size, &[])
+    Layout::labelled(info, &frame.labels, &roles, &frame.partition, size)
 }
 
 /// What overlaps something else, or lies outside the stage.

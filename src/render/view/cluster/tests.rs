@@ -198,7 +198,7 @@ fn clear_labels(sim: &dyn Sim, scene: &Scene) -> Vec<String> {
 
 fn with_scene<T>(sim: &dyn Sim, look: impl FnOnce(&Figure, &Scene) -> T) -> T {
     let (info, frame, figure) = (sim.info(), &sim.frame(), sim.figure().expect("a figure"));
-    let layout = &Layout::labelled(info, &frame.labels, sim.roles(), &frame.partition, LAPTOP, &[]);
+    let layout = &Layout::labelled(info, &frame.labels, sim.roles(), &frame.partition, LAPTOP);
     let owners = &Owners::of(Some(&figure), info, frame).with_past_faults(sim);
     look(&figure, &Scene { info, layout, frame, owners, verdicts: &[] })
 }
@@ -256,7 +256,7 @@ fn cards_hold_their_texts_and_a_role_has_one_size_in_all_stories() {
     at_every_note(|story, sim| {
         let (info, frame, roles) = (sim.info(), &sim.frame(), sim.roles());
         for size in [LAPTOP, PHONE] {
-            let layout = &Layout::labelled(info, &frame.labels, roles, &[], size, &[]);
+            let layout = &Layout::labelled(info, &frame.labels, roles, &[], size);
             if size == LAPTOP && layout.measures.cells == 0 {
                 wrong.insert(format!("{story}: no widgets"));
             }

@@ -100,7 +100,7 @@ impl Thumbnail {
         // Cards and arrows need the room of a stage, so they are scaled down like a design.
         let stage = (2.0 * size.0, 2.0 * size.1);
         let layout =
-            Layout::labelled(info, &frame.labels, self.sim.roles(), &frame.partition, stage, &[]);
+            Layout::labelled(info, &frame.labels, self.sim.roles(), &frame.partition, stage);
         let story = observer::Story::of(&*self.sim, &results, None);
         let explanation = explanation::of_pattern(&*self.sim, &story, &mut Cache::default());
         let picture =

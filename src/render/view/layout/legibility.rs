@@ -105,8 +105,7 @@ fn every_cluster_can_be_read_and_dragged_apart_at_every_size() {
             clusters(entry).iter().flat_map(|it| STAGES.map(|stage| (it, stage)))
         {
             let (info, roles) = (sim.info(), sim.roles());
-            let layout =
-                |groups: &[_]| Layout::labelled(info, sim.labels(), roles, groups, stage, &[]);
+            let layout = |groups: &[_]| Layout::labelled(info, sim.labels(), roles, groups, stage);
             let name = format!("{} with {} nodes on {stage:?}", info.id, roles.len());
             let whole = layout(&[]);
             if free_share(&whole) < 0.2 {

@@ -93,21 +93,19 @@ impl Layout {
     /// The layout at rest, without labels. `roles` has the role of each node; `groups` is the current
     /// partition.
     pub fn of(info: &Info, roles: &[u8], groups: &[Vec<NodeId>], size: (f64, f64)) -> Layout {
-        Layout::labelled(info, &Labels::default(), roles, groups, size, &[])
+        Layout::labelled(info, &Labels::default(), roles, groups, size)
     }
 
-    /// The same layout with labels, and with certain members of node groups drawn individually if there
-    /// is enough space.
+    /// The same layout with labels.
     pub fn labelled(
         info: &Info,
         labels: &Labels,
         roles: &[u8],
         groups: &[Vec<NodeId>],
         size: (f64, f64),
-        preferred: &[NodeId],
     ) -> Layout {
         let main = labels.sides.usual(groups);
-        arranged(&at_home(info, labels, roles, groups, size, preferred), groups, main, &[])
+        arranged(&at_home(info, labels, roles, groups, size, &[]), groups, main, &[])
     }
 
     /// The layout while something is dragged to a point. `groups` is the partition that dropping it

@@ -243,8 +243,12 @@ fn node_groups_have_boxes_on_every_stage_and_side() {
 #[test]
 fn unusual_members_are_examples() {
     let preferred = [NodeId(700), NodeId(42), NodeId(0)];
-    let layout =
-        Layout::labelled(&INFO, &Labels::default(), &roles(3, 1_000), &[], DESKTOP, &preferred);
+    let layout = arranged(
+        &at_home(&INFO, &Labels::default(), &roles(3, 1_000), &[], DESKTOP, &preferred),
+        &[],
+        0,
+        &[],
+    );
     let node_group = &layout.node_groups[0];
     for id in [700, 42] {
         assert!(layout.drawn.contains(&NodeId(id)) && !node_group.hidden.contains(&NodeId(id)));

@@ -109,7 +109,7 @@ pub struct Measurement {
 }
 
 /// The values of all runs of a cell.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Summary {
     /// The number of runs.
     pub runs: u32,

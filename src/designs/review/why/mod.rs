@@ -84,7 +84,7 @@ pub struct Step {
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Time")]
 #[repr(C, packed(4))] // Like `Time`, whose field cannot be borrowed.
-struct TimeDef(u64);
+pub struct TimeDef(u64);
 
 /// A chain with its evidence.
 #[derive(Clone, Debug, PartialEq)]

@@ -6,10 +6,10 @@
 //! their types stays in the review's chunks.
 
 use super::job::Job;
-use super::remote;
 use catalogue::Card;
 use compare::measured::Summary;
 use kernel::time::Time;
+use review::why::TimeDef;
 use search::coverage::Coverage;
 use search::recovery::Recoveries;
 use search::whatif::{Table, rivals_of};
@@ -47,7 +47,7 @@ pub enum Request {
     /// Draw other futures of a scenario from a moment on, and count those that violate a property.
     Futures {
         /// The moment.
-        #[serde(with = "remote::TimeDef")]
+        #[serde(with = "TimeDef")]
         at: Time,
         /// The seeds of the futures.
         seeds: Range<u64>,
@@ -107,7 +107,7 @@ pub enum Response {
         /// How many.
         count: u64,
         /// The total virtual time of their runs.
-        #[serde(with = "remote::TimeDef")]
+        #[serde(with = "TimeDef")]
         simulated: Time,
         /// What they have covered.
         coverage: Box<Coverage>,
@@ -130,7 +130,6 @@ pub enum Response {
     /// It has measured a cell of a table.
     Measured {
         /// The values of its runs.
-        #[serde(with = "remote::SummaryDef")]
         summary: Summary,
         /// The scenario of the run that stands for them.
         text: String,
@@ -140,7 +139,6 @@ pub enum Response {
     /// It has charted some more runs, or is in the middle of one.
     Charted {
         /// The finished runs.
-        #[serde(with = "remote::charted_seeds")]
         runs: Vec<ChartedSeed>,
     },
     /// It has tried some more changes.
@@ -163,7 +161,7 @@ pub struct CounterExample {
     /// The property as a sentence.
     pub name: String,
     /// The time of the violation.
-    #[serde(with = "remote::TimeDef")]
+    #[serde(with = "TimeDef")]
     pub at: Time,
     /// The reason, as a sentence.
     pub reason: String,

@@ -3,7 +3,6 @@
 pub mod job;
 pub mod messages;
 pub mod pool;
-mod remote;
 pub mod task;
 #[cfg(test)]
 pub(crate) mod testing;

@@ -31,7 +31,7 @@ pub struct ChartedRun {
 }
 
 /// What the run of one seed shows in the charts of its pattern.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ChartedSeed {
     /// The seed.
     pub seed: u64,

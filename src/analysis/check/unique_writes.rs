@@ -152,12 +152,3 @@ fn values_read(operation: &Operation) -> Vec<(&Value, &Value)> {
         _ => Vec::new(),
     }
 }
-
-/// A violation of a guarantee in a history.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Anomaly {
-    /// Its name in the literature.
-    pub name: &'static str,
-    /// The indexes of the operations involved: the missed write, those that link it to the read, and the read.
-    pub blame: Vec<usize>,
-}

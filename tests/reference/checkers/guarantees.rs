@@ -7,7 +7,7 @@ use crate::common::seeds;
 use check::history::{Access, Call, NEVER, Operation, Outcome, Value};
 use check::session;
 use check::session::{GUARANTEES, Guarantee};
-use check::unique_writes::{Anomaly, UniqueWrites};
+use check::unique_writes::UniqueWrites;
 use proptest::prelude::*;
 use proptest::sample::Index;
 
@@ -106,7 +106,7 @@ impl Replicas {
     }
 }
 
-fn judge(guarantee: Guarantee, operations: &[Operation]) -> Result<(), Anomaly> {
+fn judge(guarantee: Guarantee, operations: &[Operation]) -> Result<(), Vec<usize>> {
     let history = UniqueWrites::of(operations).expect("every value is written once");
     session::check_history(guarantee, &history, |a, b| history.answered_before(a, b))
 }
@@ -195,10 +195,9 @@ proptest! {
             let (read, value) = &obligations[which.index(obligations.len())];
             let mut wrong = right.clone();
             hide(&mut wrong, *read, value);
-            let anomaly = judge(guarantee, &wrong).expect_err("it misses a write");
-            prop_assert_eq!(anomaly.name, guarantee.name());
-            prop_assert_eq!(anomaly.blame.last(), Some(read));
-            let missing = anomaly.blame[0];
+            let blame = judge(guarantee, &wrong).expect_err("it misses a write");
+            prop_assert_eq!(blame.last(), Some(read));
+            let missing = blame[0];
             prop_assert_eq!(missing, writer(&wrong, value));
         }
     }
@@ -216,8 +215,8 @@ proptest! {
         let again = Operation { outcome: Outcome::Done(Value::Nil), ..right[*read].clone() };
         let again = Operation { invoked: again.invoked + 1_000, returned: again.returned + 1_000, ..again };
         wrong.push(again);
-        let anomaly = judge(Guarantee::MonotonicReads, &wrong).expect_err("it went back");
-        prop_assert_eq!(anomaly.blame.last(), Some(&right.len()));
+        let blame = judge(Guarantee::MonotonicReads, &wrong).expect_err("it went back");
+        prop_assert_eq!(blame.last(), Some(&right.len()));
     }
 }
 
@@ -243,8 +242,7 @@ fn in_order(operations: impl IntoIterator<Item = Operation>) -> Vec<Operation> {
 #[test]
 fn a_profile_edit_that_vanishes_is_no_reading_of_own_writes() {
     let history = in_order([write(0, 1), write(0, 2), read(0, 1)]);
-    let anomaly = Anomaly { name: "read your writes", blame: vec![1, 2] };
-    assert_eq!(judge(Guarantee::ReadYourWrites, &history), Err(anomaly));
+    assert_eq!(judge(Guarantee::ReadYourWrites, &history), Err(vec![1, 2]));
     assert_eq!(judge(Guarantee::MonotonicReads, &history), Ok(()));
 }
 
@@ -254,10 +252,7 @@ fn two_keys_read_at_once_show_a_write_without_the_one_before_it() {
     let y = Operation { key: "y".into(), ..write(0, 2) };
     let seen = Value::List(vec![Value::Nil, 2u32.into()]);
     let history = in_order([write(0, 1), y, answered(1, both, seen)]);
-    assert_eq!(
-        judge(Guarantee::MonotonicWrites, &history).expect_err("x is missing").blame,
-        [0, 1, 2]
-    );
+    assert_eq!(judge(Guarantee::MonotonicWrites, &history).expect_err("x is missing"), [0, 1, 2]);
     assert_eq!(judge(Guarantee::ReadYourWrites, &history), Ok(()));
 }
 
@@ -265,10 +260,7 @@ fn two_keys_read_at_once_show_a_write_without_the_one_before_it() {
 fn lists_keep_the_order_in_which_a_session_wrote() {
     let append = |value: u32| answered(0, Call::Append(value.into()), Value::Nil);
     let history = in_order([append(1), append(2), answered(1, Call::Read, Value::list([2u32, 1]))]);
-    assert_eq!(
-        judge(Guarantee::MonotonicWrites, &history).expect_err("2 before 1").blame,
-        [0, 1, 2]
-    );
+    assert_eq!(judge(Guarantee::MonotonicWrites, &history).expect_err("2 before 1"), [0, 1, 2]);
     assert_eq!(judge(Guarantee::MonotonicReads, &history), Ok(()));
 }
 

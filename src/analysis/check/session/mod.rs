@@ -10,7 +10,7 @@
 
 mod incremental;
 
-use super::unique_writes::{Anomaly, Observation, UniqueWrites, WriteId};
+use super::unique_writes::{Observation, UniqueWrites, WriteId};
 
 pub use incremental::SessionChecker;
 
@@ -35,25 +35,13 @@ pub const GUARANTEES: [Guarantee; 4] = [
     Guarantee::WritesFollowReads,
 ];
 
-impl Guarantee {
-    /// Its name.
-    pub fn name(self) -> &'static str {
-        match self {
-            Guarantee::ReadYourWrites => "read your writes",
-            Guarantee::MonotonicReads => "monotonic reads",
-            Guarantee::MonotonicWrites => "monotonic writes",
-            Guarantee::WritesFollowReads => "writes follow reads",
-        }
-    }
-}
-
-/// Checks a history, and returns the anomaly whose read was invoked first. `older` says whether the
-/// first of two writes to a key precedes the second in the version order.
+/// Checks a history. The error has the operations of the first anomaly: the missed write, those that link it to the read,
+/// and the read. `older` says whether the first of two writes to a key precedes the second in the version order.
 pub fn check_history(
     guarantee: Guarantee,
     history: &UniqueWrites,
     older: impl Fn(WriteId, WriteId) -> bool,
-) -> Result<(), Anomaly> {
+) -> Result<(), Vec<usize>> {
     for (index, views) in history.shown.iter().enumerate() {
         for shown in views {
             for (write, mut blame) in required_writes(guarantee, history, index) {
@@ -62,7 +50,7 @@ pub fn check_history(
                 {
                     blame.insert(0, history.writes[write].operation);
                     blame.push(index);
-                    return Err(Anomaly { name: guarantee.name(), blame });
+                    return Err(blame);
                 }
             }
         }

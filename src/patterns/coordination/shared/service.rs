@@ -218,8 +218,6 @@ pub struct Server<S: Store> {
     waiting: Vec<(u32, Session, RequestOf<S>)>,
     /// Leader: the node from which it got the last request of each client. Responses take the same way back.
     routes: VecMap<NodeId, NodeId>,
-    /// Leader: how many questions this event has answered that waited for the same change.
-    pub notified: u16,
 }
 
 impl<S: Store> Server<S> {
@@ -228,7 +226,7 @@ impl<S: Store> Server<S> {
         let replica = Replica::boot(cx.me(), terms.servers, terms.heartbeat, disk, cx);
         let (store, sessions, waiting) = (S::default(), Vec::new(), Vec::new());
         let routes = VecMap::default();
-        let mut server = Server { terms, replica, store, sessions, waiting, routes, notified: 0 };
+        let mut server = Server { terms, replica, store, sessions, waiting, routes };
         server.apply(disk, cx);
         server
     }
@@ -288,7 +286,6 @@ impl<S: Store> Server<S> {
             self.routes = VecMap::default();
             self.sessions.iter_mut().for_each(|lease| lease.until = Time::NEVER);
         }
-        self.notified = 0;
         while let Some((index, command, is_own)) = self.replica.next(disk) {
             // An entry is its own if this server has appended it as the present leader.
             let length = is_own.then_some(self.terms.length);
@@ -320,15 +317,14 @@ impl<S: Store> Server<S> {
             if is_own {
                 cx.send(self.route(session), Message::Answer(session, answer));
             }
-            self.notified = self.notified.max(self.answer_waiting(CONFIRMED, cx));
+            self.answer_waiting(CONFIRMED, cx);
         }
         self.answer_waiting(self.replica.answered(), cx);
     }
 
-    /// Leader: answers the requests whose round is at most `confirmed`. Returns how many answers it has sent.
-    fn answer_waiting(&mut self, confirmed: u32, cx: &mut Cx<impl Host<S>>) -> u16 {
+    /// Leader: answers the requests whose round is at most `confirmed`.
+    fn answer_waiting(&mut self, confirmed: u32, cx: &mut Cx<impl Host<S>>) {
         let now = cx.monotonic();
-        let mut answers = 0;
         for (round, session, request) in take(&mut self.waiting) {
             if round > confirmed {
                 self.waiting.push((round, session, request));
@@ -350,10 +346,8 @@ impl<S: Store> Server<S> {
                 },
                 _ => Answer::Expired,
             };
-            answers += 1;
             cx.send(self.route(session), Message::Answer(session, answer));
         }
-        answers
     }
 
     /// Leader: the next hop of a response, which is the client or the server that has forwarded its request.

@@ -5,7 +5,7 @@ use pattern::editor::Change;
 use scenario::Scenario;
 use view::architecture::plan::{Folding, Plan};
 use view::architecture::readings::Readings;
-use view::architecture::scene::{Overlay, scene};
+use view::architecture::scene::{Overlay, draw};
 use view::geometry::Rect;
 
 /// A design with these statements.
@@ -50,7 +50,8 @@ fn a_plan_holds_the_whole_design_on_any_stage() {
             }
 
             let picture = Rect { left: 0.0, top: 0.0, right: width, bottom: height };
-            let items = scene(&plan, &readings, &Overlay::default());
+            let (details, marks) = Default::default();
+            let items = draw(&plan, &readings, &details, &Overlay::default(), &marks);
             for (index, card) in plan.cards.iter().enumerate() {
                 let title = &card.title;
                 assert!(picture.covers(card.area), "{title} is cut off");

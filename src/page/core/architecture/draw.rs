@@ -74,17 +74,18 @@ impl Pane {
         // A search dims the diagram in its own way.
         let flow = self.flow.as_deref().filter(|_| focus.is_empty());
         let sequence = self.request.shown().filter(|_| shows_request && flow.is_none());
+        let path = flow.map(|flow| RequestPath::of(flow, &diagram.architecture));
         let overlay = Overlay {
             verdicts: &verdicts,
             focus: &focus,
+            request: path.as_ref(),
             unfolded: diagram.unfolded.and_then(|it| diagram.card_of(it)),
             has_messages: has_messages && !is_on_canvas,
             is_drawing: is_on_canvas,
             has_numbers: sequence.is_some_and(|sequence| sequence.fate.is_some()),
         };
         let readings = Readings::of(&diagram.architecture, self.session.sim(), &frame);
-        let path = flow.map(|flow| RequestPath::of(flow, &diagram.architecture));
-        let mut items = scene::draw_request(
+        let mut items = scene::draw(
             &diagram.plan,
             &readings,
             &diagram.details,
@@ -99,7 +100,6 @@ impl Pane {
                 bottleneck: self.review.bottleneck(),
                 ..Marks::default()
             },
-            path.as_ref(),
         );
         if let Some(sequence) = sequence {
             items.push(calls::draw(&diagram.plan, sequence, Time::NEVER, &items));

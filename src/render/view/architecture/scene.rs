@@ -56,12 +56,14 @@ pub enum Subject {
 }
 
 /// What a diagram shows besides the metrics.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Default)]
 pub struct Overlay<'a> {
     /// The promises that are broken.
     pub verdicts: &'a [Verdict],
     /// The blocks in focus. If there are any, the others are faint.
     pub focus: &'a [usize],
+    /// The chosen request, whose path is lit while the rest is faint.
+    pub request: Option<&'a RequestPath<'a>>,
     /// The card whose replicas are unfolded.
     pub unfolded: Option<usize>,
     /// Whether the messages in flight are drawn.
@@ -72,11 +74,6 @@ pub struct Overlay<'a> {
     pub has_numbers: bool,
 }
 
-/// The items of a moment, from the structure of the design alone.
-pub fn scene(plan: &Plan, readings: &Readings, overlay: &Overlay) -> Vec<Item> {
-    draw(plan, readings, &Details::default(), overlay, &Marks::default())
-}
-
 /// The items of a moment.
 pub fn draw(
     plan: &Plan,
@@ -85,19 +82,7 @@ pub fn draw(
     overlay: &Overlay,
     marks: &Marks,
 ) -> Vec<Item> {
-    draw_request(plan, readings, details, overlay, marks, None)
-}
-
-/// The items of a moment. If a request is chosen, its path is lit and the rest is faint.
-pub fn draw_request(
-    plan: &Plan,
-    readings: &Readings,
-    details: &Details,
-    overlay: &Overlay,
-    marks: &Marks,
-    request: Option<&RequestPath>,
-) -> Vec<Item> {
-    let scene = Scene { plan, readings, details, overlay, marks, request };
+    let scene = Scene { plan, readings, details, overlay, marks };
     let mut items: Vec<Item> = plan.frames.iter().flat_map(|it| scene.region(it)).collect();
     let flows = flows::of(plan, readings);
     let mut cards: Vec<DrawnCard> = (0..plan.cards.len()).map(|index| scene.card(index)).collect();
@@ -189,14 +174,13 @@ struct Scene<'a> {
     details: &'a Details,
     overlay: &'a Overlay<'a>,
     marks: &'a Marks,
-    request: Option<&'a RequestPath<'a>>,
 }
 
 impl Scene<'_> {
     fn is_faint(&self, card: usize) -> bool {
         let (focus, blocks) = (self.overlay.focus, &self.plan.cards[card].blocks);
         !focus.is_empty() && !blocks.iter().any(|it| focus.contains(it))
-            || self.request.is_some_and(|path| !path.reaches(&self.plan.cards[card]))
+            || self.overlay.request.is_some_and(|path| !path.reaches(&self.plan.cards[card]))
     }
 
     /// The fault that all of some nodes have.
@@ -314,7 +298,7 @@ impl Scene<'_> {
             false => Traffic::of(flow, self.plan, self.readings, self.details),
         };
         let mut words = [traffic.words(), signs.words.clone()].concat();
-        let lit = self.request.filter(|path| path.takes(route));
+        let lit = self.overlay.request.filter(|path| path.takes(route));
         if let Some(path) = lit {
             traffic.is_dashed = !path.waits_on(route);
             words.extend(path.words(route));
@@ -331,7 +315,7 @@ impl Scene<'_> {
         let description = describe(&format!("{from} {joint} {to}"), words, assumed);
         let is_faint = self.is_faint(route.from)
             || self.is_faint(route.to)
-            || self.request.is_some() && lit.is_none();
+            || self.overlay.request.is_some() && lit.is_none();
         let spots = route.points.iter().map(|it| Rect::around(*it, 0.0, 0.0));
         let area = spots.reduce(Rect::union).unwrap_or_default();
         let item = |subject, description, elements| Item {
@@ -341,14 +325,14 @@ impl Scene<'_> {
         let arrow = route::arrow(flow, &traffic, colour, self.plan.density);
         // The steps or the numbers of a request take the place of the metrics, unless these show trouble.
         let is_calm = colour != Colour::Fault;
-        if let Some(path) = self.request.filter(|_| is_calm) {
+        if let Some(path) = self.overlay.request.filter(|_| is_calm) {
             traffic.tell(path.steps(route));
         } else if is_calm && self.overlay.has_numbers && !traffic.has_warning() {
             traffic.tell(Vec::new());
         }
 
-        let spelled =
-            assumed.filter(|_| self.details.has_few_assumptions() && self.request.is_none());
+        let spelled = assumed
+            .filter(|_| self.details.has_few_assumptions() && self.overlay.request.is_none());
         let has_metrics = signs.pills.is_empty();
         let mut label =
             if has_metrics { route::label(route, &traffic, spelled) } else { Vec::new() };
@@ -392,7 +376,7 @@ impl Scene<'_> {
         let colour = match verdict {
             Some(_) => Colour::Violation,
             None if facts.is_unwell || !facts.faults.is_empty() => Colour::Fault,
-            None if self.request.is_some_and(|path| path.reaches(card)) => Colour::Busy,
+            None if self.overlay.request.is_some_and(|path| path.reaches(card)) => Colour::Busy,
             None => findings.first().map_or(Colour::Quiet, |badge| badge.colour()),
         };
         let mut badges = marks::numbers(card.area, &findings);

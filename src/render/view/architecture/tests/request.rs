@@ -41,7 +41,8 @@ fn lit(request: usize) -> Vec<Item> {
     let frame = sim.frame();
     let readings = Readings::of(&architecture, &*sim, &frame);
     let path = RequestPath::of(&flows[request], &architecture);
-    scene::draw_request(&plan, &readings, &details, &Overlay::default(), &marks, Some(&path))
+    let overlay = Overlay { request: Some(&path), ..Overlay::default() };
+    scene::draw(&plan, &readings, &details, &overlay, &marks)
 }
 
 /// The sorted names of some cards and routes.

@@ -28,21 +28,19 @@ pub struct Subscription {
 pub struct Progress {
     /// The offset of the first message that is not acknowledged.
     pub offset: u32,
-    /// How many messages from there on are delivered and not acknowledged.
-    pub hidden: u32,
-    /// How often they were delivered.
+    /// Whether that one is in flight.
+    pub is_hidden: bool,
+    /// How often it was delivered.
     pub deliveries: u16,
 }
 
-/// Messages for a consumer.
+/// A message for a consumer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Delivery<M> {
-    /// The group, and the partition that they are from.
+    /// The group, and the partition that it is from.
     pub of: Subscription,
-    /// The offset of the first one.
     pub offset: u32,
-    /// The messages.
-    pub messages: Vec<M>,
+    pub message: M,
 }
 
 /// A topic.
@@ -72,7 +70,7 @@ impl<M: Clone> Topic<M> {
         for group in 0..groups {
             for partition in 0..partitions {
                 let of = Subscription { group, partition };
-                self.progress.get_or_insert_with(of, Progress::default).hidden = 0;
+                self.progress.get_or_insert_with(of, Progress::default).is_hidden = false;
             }
         }
     }
@@ -82,21 +80,20 @@ impl<M: Clone> Topic<M> {
         self.partitions[usize::from(partition)].push(message);
     }
 
-    /// A limited batch of messages for a consumer of a group. They come from the partition with the group's
-    /// lowest offset, and are invisible to other consumers from then on.
-    pub fn deliver(&mut self, group: u16, most: usize) -> Option<Delivery<M>> {
+    /// A message for a consumer of a group. It comes from the partition with the group's
+    /// lowest offset, and is invisible to other consumers from then on.
+    pub fn deliver(&mut self, group: u16) -> Option<Delivery<M>> {
         let visible = |(of, progress): &&(Subscription, Progress)| {
-            of.group == group && progress.hidden == 0 && progress.offset < self.end(of.partition)
+            of.group == group && !progress.is_hidden && progress.offset < self.end(of.partition)
         };
         let (of, _) =
             *self.progress.iter().filter(visible).min_by_key(|(_, progress)| progress.offset)?;
 
-        let rest = self.unacknowledged(of);
-        let messages = rest[..most.min(rest.len())].to_vec();
+        let message = self.unacknowledged(of).first()?.clone();
         let progress = self.progress.get_mut(&of)?;
-        progress.hidden = messages.len() as u32;
+        progress.is_hidden = true;
         progress.deliveries = progress.deliveries.saturating_add(1);
-        Some(Delivery { of, offset: progress.offset, messages })
+        Some(Delivery { of, offset: progress.offset, message })
     }
 
     /// The messages of a partition that a group has not acknowledged.
@@ -145,11 +142,11 @@ impl<M: Clone> Topic<M> {
         is_new
     }
 
-    /// A visibility timeout expires: the messages can be delivered again. If `most` is given, the first one
+    /// A visibility timeout expires: the message can be delivered again. If `most` is given, it
     /// becomes a dead letter after this many deliveries, and is returned.
     pub fn expire(&mut self, of: Subscription, most: Option<u16>) -> Option<M> {
         let progress = self.progress.get_mut(&of)?;
-        progress.hidden = 0;
+        progress.is_hidden = false;
         if most.is_none_or(|most| progress.deliveries < most) {
             return None;
         }
@@ -204,9 +201,7 @@ impl<M: Clone> Topic<M> {
         (0..self.partitions.len() as u16).flat_map(move |partition| {
             let first = self.first(partition);
             (first..).zip(self.from(partition, first)).map(move |(offset, message)| {
-                let has_in_flight = |group: &Progress| {
-                    (group.offset..group.offset + group.hidden).contains(&offset)
-                };
+                let has_in_flight = |group: &Progress| group.is_hidden && group.offset == offset;
                 let in_flight = self.readers(partition).filter(has_in_flight);
                 let tries = in_flight.map(|group| group.deliveries).max();
                 (tries.unwrap_or_default(), message)
@@ -245,9 +240,9 @@ mod tests {
         topic
     }
 
-    /// The messages of the next delivery to the first group.
-    fn delivered(topic: &mut Topic<char>, most: usize) -> String {
-        topic.deliver(0, most).into_iter().flat_map(|it| it.messages).collect()
+    /// The message of the next delivery to the first group.
+    fn delivered(topic: &mut Topic<char>) -> String {
+        String::from_iter(topic.deliver(0).map(|it| it.message))
     }
 
     const FIRST: Subscription = Subscription { group: 0, partition: 0 };
@@ -255,49 +250,33 @@ mod tests {
     #[test]
     fn a_partition_goes_on_when_its_message_is_acknowledged() {
         let mut topic = topic(2, "abcd");
-        assert_eq!([1, 1, 1].map(|most| delivered(&mut topic, most)), ["a", "b", ""]);
+        assert_eq!([(); 3].map(|()| delivered(&mut topic)), ["a", "b", ""]);
         assert!(topic.acknowledge(FIRST, 1));
         assert!(!topic.acknowledge(FIRST, 1), "it was acknowledged before");
         assert!(!topic.acknowledge(FIRST, 3), "the partition has only two");
-        assert_eq!([1, 1].map(|most| delivered(&mut topic, most)), ["c", ""]);
+        assert_eq!([(); 2].map(|()| delivered(&mut topic)), ["c", ""]);
         assert!(topic.waiting().eq([(1, &'c'), (1, &'b'), (0, &'d')]));
     }
 
     #[test]
     fn what_nobody_acknowledges_is_delivered_again_and_given_up_at_last() {
         let mut topic = topic(1, "ab");
-        assert_eq!((delivered(&mut topic, 1), topic.expire(FIRST, Some(2))), ("a".into(), None));
-        assert_eq!(
-            (delivered(&mut topic, 1), topic.expire(FIRST, Some(2))),
-            ("a".into(), Some('a'))
-        );
+        assert_eq!((delivered(&mut topic), topic.expire(FIRST, Some(2))), ("a".into(), None));
+        assert_eq!((delivered(&mut topic), topic.expire(FIRST, Some(2))), ("a".into(), Some('a')));
         assert_eq!((topic.dead(), topic.lag()), (&[(0, 'a')][..], 1));
         // Without a limit, it is delivered forever.
         for _ in 0..9 {
-            assert_eq!((delivered(&mut topic, 1), topic.expire(FIRST, None)), ("b".into(), None));
+            assert_eq!((delivered(&mut topic), topic.expire(FIRST, None)), ("b".into(), None));
         }
-    }
-
-    #[test]
-    fn a_delivery_can_have_several_messages_that_are_acknowledged_together() {
-        let mut topic = topic(1, "abcde");
-        assert_eq!(delivered(&mut topic, 3), "abc");
-        topic.publish(0, 'f');
-        assert!(topic.acknowledge(FIRST, 3));
-        assert_eq!(delivered(&mut topic, 8), "def");
     }
 
     #[test]
     fn after_a_crash_everything_that_is_not_acknowledged_is_delivered_again() {
         let mut topic = topic(1, "ab");
-        assert_eq!(delivered(&mut topic, 1), "a");
+        assert_eq!(delivered(&mut topic), "a");
         topic.boot(1, 2);
-        assert_eq!(delivered(&mut topic, 1), "a");
-        assert_eq!(
-            topic.deliver(1, 1).map(|it| it.messages),
-            Some(vec!['a']),
-            "each group gets it"
-        );
+        assert_eq!(delivered(&mut topic), "a");
+        assert_eq!(topic.deliver(1).map(|it| it.message), Some('a'), "each group gets it");
         assert!(topic.waiting().eq([(2, &'a'), (0, &'b')]));
         let view = topic.view("topic", |message| (message.to_string(), message.to_string()));
         assert_eq!(view.cells[0].full, "a was delivered 2 times");

@@ -109,8 +109,7 @@ impl Partitions {
         let offset_of = |group| progress(cluster, Subscription { group, partition }).offset;
         let group = (0..params.groups).min_by_key(|group| offset_of(*group)).unwrap_or(0);
         let slowest = Subscription { group, partition };
-        // `hidden` counts the messages in flight: delivered, and not yet acknowledged or timed out.
-        let Progress { offset, hidden, deliveries } = progress(cluster, slowest);
+        let Progress { offset, is_hidden, deliveries } = progress(cluster, slowest);
         let is_blocked = !params.dead_letters && deliveries > params.attempts;
 
         let cell = |at: u32| {
@@ -128,7 +127,7 @@ impl Partitions {
                 Ordering::Less if times.is_some() => ("", Hue::Trying, Fill::Light),
                 Ordering::Less => ("acknowledged|acked", Hue::Leading, Fill::Light),
                 Ordering::Equal if is_blocked => ("", Hue::Violation, Fill::Solid),
-                Ordering::Equal if hidden > 0 => ("in flight", Hue::Trying, Fill::Dashed),
+                Ordering::Equal if is_hidden => ("in flight", Hue::Trying, Fill::Dashed),
                 Ordering::Equal | Ordering::Greater => ("waiting", Hue::Quiet, Fill::Outline),
             };
             let note = times.map_or(note.into(), |times| format!("delivered {times}×|{times}×"));
@@ -161,7 +160,7 @@ impl Partitions {
 
     /// The consumer that was sent a subscription's message in flight, if there is one.
     fn receiver(&self, cluster: &Cluster, of: Subscription) -> Option<NodeId> {
-        if progress(cluster, of).hidden > 0 { self.receivers.get(&of).copied() } else { None }
+        if progress(cluster, of).is_hidden { self.receivers.get(&of).copied() } else { None }
     }
 
     /// The caption for the first subscription whose next message is held up.

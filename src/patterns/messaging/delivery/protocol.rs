@@ -247,19 +247,17 @@ impl Broker {
     fn deliver(&mut self, cx: &mut Context) {
         let params = cx.params();
         for consumer in self.polling.iter() {
-            let Some(batch) = cx.disk.topic.deliver(params.group(consumer), 1) else { continue };
+            let Some(due) = cx.disk.topic.deliver(params.group(consumer)) else { continue };
             self.polling = self.polling.without(NodeSet::of(consumer));
-            for item in batch.messages {
-                cx.send(consumer, Message::Deliver(item, batch.of, batch.offset));
-            }
-            let progress = cx.disk.topic.progress().get(&batch.of);
+            cx.send(consumer, Message::Deliver(due.message, due.of, due.offset));
+            let progress = cx.disk.topic.progress().get(&due.of);
             if progress.is_some_and(|progress| progress.deliveries > 1) {
                 cx.measure(Metric::Again, 1);
             }
-            cx.set_timer(Timer::Visibility(batch.of), params.visibility);
+            cx.set_timer(Timer::Visibility(due.of), params.visibility);
         }
 
-        let in_flight = cx.disk.topic.progress().iter().filter(|(_, progress)| progress.hidden > 0);
+        let in_flight = cx.disk.topic.progress().iter().filter(|(_, progress)| progress.is_hidden);
         self.state = match in_flight.map(|(_, progress)| progress.deliveries).max() {
             None => Brokering::Idle,
             Some(1) => Brokering::Delivering,

@@ -55,8 +55,7 @@ pub(super) fn redeliver(subscription: Subscription, cx: &mut Context) -> State {
 fn deliver(cx: &mut Context) -> State {
     let params = cx.params();
     for step in 0..params.services {
-        while let Some(Delivery { of, offset, messages }) = cx.disk.topic.deliver(step, 1) {
-            let event = messages[0];
+        while let Some(Delivery { of, offset, message: event }) = cx.disk.topic.deliver(step) {
             if params.subscribers(event).any(|subscriber| subscriber == step) {
                 cx.send(params.service(step), Message::Deliver(event, of, offset));
                 cx.set_timer(Timer::Redelivery(of), params.redelivery);
@@ -66,6 +65,6 @@ fn deliver(cx: &mut Context) -> State {
             }
         }
     }
-    let awaits_ack = cx.disk.topic.progress().iter().any(|(_, progress)| progress.hidden > 0);
+    let awaits_ack = cx.disk.topic.progress().iter().any(|(_, progress)| progress.is_hidden);
     if awaits_ack { State::Delivering } else { State::Idle }
 }

@@ -38,12 +38,12 @@ async function partitionAndShare(tab) {
 /** @param {Tab} tab */
 async function reviewAndShare(tab) {
   await tab.click("button", "Design a system");
-  await tab.click("button", "+ Block");
-  await tab.click("[role=menuitem]", "PostgreSQL");
+  await tab.click('[aria-label="Palette"] button', "Database");
   await tab.find('[data-node="db"]');
+  await tab.click("[role=tab]", "Compare");
   await tab.find('[aria-label="Review"][data-status="done"]');
-  await tab.click(".findings .title");
-  await tab.find(".findings > [aria-current]");
+  await tab.click(".findings button.title");
+  await tab.find(".fault-chips li");
   await shareAndReceive(tab);
 }
 

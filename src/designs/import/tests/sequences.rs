@@ -41,59 +41,12 @@ fn an_error_branch_handles_the_failure_of_its_call() {
 }
 
 #[test]
-fn a_saga_compensates_and_fails() {
-    let report = drawn(
-        "User->>Shop: buy|Shop->>Stock: reserve|alt reserved|Shop->>Pay: charge|alt paid|Shop->>Ship: dispatch|\
-         else payment failed|Shop->>Stock: release|end|else stock service error|Shop-->>User: 500|end",
-        &["try stock.reserve else fail try pay.charge else stock.release fail ship.dispatch"],
-    );
-    assert!(!survives(&report, "pay"));
-}
-
-#[test]
-fn a_response_is_no_call_whatever_its_arrow() {
-    for (call, response) in
-        [("->>", "->>"), ("->>+", "-->>-"), ("-)", "--)"), ("-)", "-->>"), ("->", "->")]
-    {
-        let statements = format!(
-            "User->>Shop: buy|Shop{call}Price: quote|Price{response}Shop: 12 EUR|Shop->>DB: save"
-        );
-        drawn(&statements, &["on buy: price.quote write db service price"]);
-    }
-}
-
-#[test]
-fn what_follows_the_response_cannot_fail_it() {
-    for (middle, sender) in [
-        ("Shop-->>Web: 202|Web-->>User: 202", "Shop"),
-        ("Shop-->>User: 202", "Shop"),
-        ("Shop->>Pay: start|Shop-->>Web: 202", "Pay"),
-    ] {
-        let late = format!("{sender}->>DB: save|{sender}->>Kafka: publish sold");
-        let report = drawn(
-            &format!("User->>Web: buy|Web->>Shop: buy|{middle}|{late}"),
-            &["-background.save", "on save: write db publish kafka.sold"],
-        );
-        assert!(survives(&report, "db") && survives(&report, "kafka"), "{middle}");
-    }
-}
-
-#[test]
-fn polling_succeeds_only_with_its_result() {
-    let report = drawn(
-        "User->>Shop: print|Shop-->>User: 202|loop until ready|Shop->>Press: status|alt done|Shop-->>User: link|\
-         else pending|Press-->>Shop: busy|end|end|alt timeout|Shop-->>User: 504|end",
-        &["try repeat 3: press.status return if 50% else fail reject", "can run out", "!send "],
-    );
-    assert!(!survives(&report, "press"));
-}
-
-#[test]
 fn a_client_that_gets_a_response_has_asked() {
     drawn("Shop->>DB: load|Shop-->>Client: 200", &["do shop.handle", "request is added", "!send"]);
 }
 
 /// Each line has statements that follow `User->>Shop: buy` in line 2, and then the phrases of their import.
+/// `survives db` and `needs db` say what a run without that block does.
 const SHAPES: &str = "\
     Shop->>Ads: get|alt ok|Shop->>DB: save|else timeout|Shop->>Spare: get|end|Shop->>Mail: greet => try ads.get failed = 0 else spare.get failed = 1 if failed = 0: write db mail.greet
     Shop->>East: get|East--xShop: timeout|Shop->>West: get|Shop-->>User: 200 => try east.get else west.get
@@ -192,12 +145,27 @@ const SHAPES: &str = "\
     Shop->>Pay: a|Note over Shop: timeout 3s|Shop->>Log: b|alt pay fails|Shop-->>User: 504|end => shop -> pay timeout=3s => user -> shop timeout=10s
     Shop->>Pay: a|Note over Shop,Pay: every 5s => does not use these timeouts and periods: “every 5s” in line 4
     Shop->>Queue: sold|Mail->>Queue: get next message|Mail->>DB: save => on queue.sold: write db => !of their own
+    Shop->>Stock: reserve|alt reserved|Shop->>Pay: charge|alt paid|Shop->>Ship: dispatch|else payment failed|Shop->>Stock: release|end|else stock service error|Shop-->>User: 500|end => try stock.reserve else fail try pay.charge else stock.release fail ship.dispatch => needs pay
+    Shop-->>User: 202|loop until ready|Shop->>Press: status|alt done|Shop-->>User: link|else pending|Press-->>Shop: busy|end|end|alt timeout|Shop-->>User: 504|end => try repeat 3: press.status return if 50% else fail reject => can run out => !send  => needs press
+    Shop->>Price: quote|Price->>Shop: 12 EUR|Shop->>DB: save => on buy: price.quote write db service price
+    Shop->>+Price: quote|Price-->>-Shop: 12 EUR|Shop->>DB: save => on buy: price.quote write db service price
+    Shop-)Price: quote|Price--)Shop: 12 EUR|Shop->>DB: save => on buy: price.quote write db service price
+    Shop-)Price: quote|Price-->>Shop: 12 EUR|Shop->>DB: save => on buy: price.quote write db service price
+    Shop->Price: quote|Price->Shop: 12 EUR|Shop->>DB: save => on buy: price.quote write db service price
+    Shop->>API: buy|API-->>Shop: 202|Shop-->>User: 202|API->>DB: save|API->>Kafka: publish sold => -background.save => on save: write db publish kafka.sold => survives db => survives kafka
+    Shop->>API: buy|API-->>User: 202|API->>DB: save|API->>Kafka: publish sold => -background.save => on save: write db publish kafka.sold => survives db => survives kafka
+    Shop->>API: buy|API->>Pay: start|API-->>Shop: 202|Pay->>DB: save|Pay->>Kafka: publish sold => -background.save => on save: write db publish kafka.sold => survives db => survives kafka
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => write db send user-inbox.gone";
 
 #[test]
 fn each_shape_is_modelled_or_named_in_a_remark() {
     for parts in SHAPES.lines().map(|line| Vec::from_iter(line.trim().split(" => "))) {
-        drawn(&format!("User->>Shop: buy|{}", parts[0]), &parts[1..]);
+        let is_run = |part: &&str| part.starts_with("survives ") || part.starts_with("needs ");
+        let (runs, phrases): (Vec<_>, Vec<_>) = parts[1..].iter().copied().partition(is_run);
+        let report = drawn(&format!("User->>Shop: buy|{}", parts[0]), &phrases);
+        for (verb, block) in runs.iter().filter_map(|run| run.split_once(' ')) {
+            assert_eq!(survives(&report, block), verb == "survives", "{block}: {}", parts[0]);
+        }
     }
 }
 

@@ -155,6 +155,8 @@ const SHAPES: &str = "\
     Shop->>API: buy|API-->>Shop: 202|Shop-->>User: 202|API->>DB: save|API->>Kafka: publish sold => -background.save => on save: write db publish kafka.sold => survives db => survives kafka
     Shop->>API: buy|API-->>User: 202|API->>DB: save|API->>Kafka: publish sold => -background.save => on save: write db publish kafka.sold => survives db => survives kafka
     Shop->>API: buy|API->>Pay: start|API-->>Shop: 202|Pay->>DB: save|Pay->>Kafka: publish sold => -background.save => on save: write db publish kafka.sold => survives db => survives kafka
+    Shop->>Pay: a|alt still pending|Shop-->>User: 200 partial|else pay error|Shop-->>User: 503|end => tests their condition: “still pending” in line 4
+    alt small|Shop-->>User: all|else large|Shop-->>User: a page|end => condition: “small” in line 3, “large” in line 5
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => write db send user-inbox.gone";
 
 #[test]

@@ -6,7 +6,7 @@ use super::{Branch, Fragment, Item, MAX_BRANCHES, Message, Operator, Reader, mes
 use crate::mermaid::labels;
 use crate::words::has_word;
 
-const HAPPY_PATH: &str = "the drawn success";
+pub const HAPPY_PATH: &str = "the drawn success";
 
 fn choice(branches: Vec<Branch>) -> Item {
     Item::Fragment(Fragment { operator: Operator::Choice, branches })

@@ -11,7 +11,7 @@ use super::{Branch, Builder, Fragment, Frame, Item, LOOKAHEAD, Message, Node, Op
 use super::{Decision, located, messages, quoted};
 use crate::graph::{Act, Step, Target};
 use crate::kind::Kind;
-use crate::mermaid::sequence::{calls::fork, wording::is_acknowledgement};
+use crate::mermaid::sequence::{calls::fork, outcomes::HAPPY_PATH, wording};
 
 /// The deepest nesting of calls and steps that is followed, which bounds the stack.
 const MAX_DEPTH: usize = 100;
@@ -32,6 +32,7 @@ const UNCONSUMED: &str = "These messages to a broker are events that no service 
 const RELAYED: &str = "Whoever causes these messages sends them in place of a store or a broker";
 const ONCE: &str = "These loops repeat nothing";
 const UNDECIDED: &str = "Conditions left out, because no call that can fail leads to them";
+const UNTESTED: &str = "These branches make no call, and no step tests their condition";
 
 /// The frames that can have started in a request. It is empty where no request gets.
 type Past = BTreeSet<usize>;
@@ -217,7 +218,7 @@ impl<'a> Builder<'a> {
                 if from != Kind::Load && (is_second || !is_plain) {
                     self.note(if is_second { SECOND } else { SOLID }, self.cite(message));
                 }
-                if to == Kind::Broker && !is_acknowledgement(&message.text) {
+                if to == Kind::Broker && !wording::is_acknowledgement(&message.text) {
                     self.note(ACKNOWLEDGED, self.cite(message));
                 }
                 is_second = true;
@@ -231,20 +232,37 @@ impl<'a> Builder<'a> {
             let Item::Fragment(Fragment { operator, branches }) = item else { continue };
             let later = messages(&items[at + 1..]).chain(later.iter().copied());
             let later = Vec::from_iter(later.take(LOOKAHEAD));
-            let is_bad = |branch: &Branch| branch.outcome() != Outcome::Success;
-            let is_decided = |this: &Self, branch: &Branch| this.decisions.contains_key(&branch.id);
-            let remains = branches.iter().any(|it| is_decided(self, it) || is_bad(it));
             for branch in branches {
-                let mut drawn = self.frames.iter().flat_map(|frame| &frame.path);
-                let matters = is_bad(branch) || !remains && drawn.any(|it| it.1.id == branch.id);
-                if matters && *operator != Operator::Parallel && !is_decided(self, branch) {
-                    let head = if *operator == Operator::Loop { ONCE } else { UNDECIDED };
+                if let Some(head) = self.omission(branch, branches)
+                    && *operator != Operator::Parallel
+                {
+                    let head = if *operator == Operator::Loop { ONCE } else { head };
                     self.note(head, located(&branch.label, branch.line));
                 }
                 let later = if *operator == Operator::Break { &[] } else { &later[..] };
                 self.check_failure(branch, later);
                 self.check_fragments(&branch.items, later);
             }
+        }
+    }
+
+    /// The remark for a branch that the steps lack. `branches` are those of its fragment.
+    fn omission(&self, branch: &Branch, branches: &[Branch]) -> Option<&'static str> {
+        let is_bad = |branch: &Branch| branch.outcome() != Outcome::Success;
+        let is_decided = |branch: &Branch| self.decisions.contains_key(&branch.id);
+        let mut others = branches.iter().filter(|other| other.id != branch.id);
+        if is_decided(branch) || branch.label == HAPPY_PATH {
+            None
+        } else if is_bad(branch) {
+            Some(UNDECIDED)
+        } else if self.frames.iter().flat_map(|it| &it.path).any(|it| it.1.id == branch.id) {
+            others.all(|other| !is_decided(other) && !is_bad(other)).then_some(UNDECIDED)
+        } else {
+            // Without steps, a branch is still the rest of a share, or the success beside errors.
+            let is_rest = others.clone().any(|other| is_decided(other) && !is_bad(other));
+            let is_usual = branch.label.is_empty() || wording::outcome(&branch.label).is_some();
+            let is_success = is_usual && branches.len() > 1 && others.all(is_decided);
+            (!is_rest && !is_success).then_some(UNTESTED)
         }
     }
 

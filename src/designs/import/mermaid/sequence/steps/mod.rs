@@ -20,7 +20,7 @@ use crate::complete::work;
 use crate::graph::{Act, Arrow, Call, Graph, Meaning, Operation, Policy, Setting};
 use crate::graph::{Step, Target, fails};
 use crate::kind::{Guess, Kind};
-use crate::mermaid::{labels, list};
+use crate::mermaid::labels;
 use crate::names::one_line;
 use crate::words::has_word;
 use choices::{Decision, can_run_out, catch, mute_caught_rejections};
@@ -94,7 +94,7 @@ pub fn add<'a>(
         messages(items).for_each(|message| builder.note(RETRIED, builder.cite(message)));
     }
     let graph = builder.graph;
-    builder.notes.into_iter().for_each(|(head, items)| graph.list(head, [list(items)]));
+    builder.notes.into_iter().for_each(|(head, items)| graph.list(head, items));
 
     // Back to the order of the diagram.
     let mut counts = BTreeMap::new();

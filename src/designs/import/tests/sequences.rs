@@ -157,6 +157,9 @@ const SHAPES: &str = "\
     Shop->>API: buy|API->>Pay: start|API-->>Shop: 202|Pay->>DB: save|Pay->>Kafka: publish sold => -background.save => on save: write db publish kafka.sold => survives db => survives kafka
     Shop->>Pay: a|alt still pending|Shop-->>User: 200 partial|else pay error|Shop-->>User: 503|end => tests their condition: “still pending” in line 4
     alt small|Shop-->>User: all|else large|Shop-->>User: a page|end => condition: “small” in line 3, “large” in line 5
+    Queue->>Mail: job|Mail->>DB: save|alt error|Mail->>Queue: nack (requeue=false)|end => try write db else reject => dead letter themselves: “nack (requeue=false)”
+    Queue->>Mail: job|alt ok|Mail->>Queue: ack|Mail->>DB: save|else error|Mail->>Queue: nack|else fatal error|Mail->>Queue: nack to DLQ|end => reject => takes one by chance => waits for them: “save”
+    Queue->>Mail: job|Mail->>Pay: a|Pay->>Fax: b|alt fax fails|Pay-->>Mail: 500|Mail->>Queue: nack to DLQ|end => try pay.a else reject
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => write db send user-inbox.gone";
 
 #[test]

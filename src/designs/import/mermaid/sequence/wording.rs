@@ -2,7 +2,7 @@
 
 use kernel::time::Duration;
 
-use crate::complete::is_write;
+use crate::complete::{is_dead_letter, is_write};
 use crate::mermaid::labels;
 use crate::names::{has_word_prefix, is_one_of, name, split};
 use crate::words::has_word;
@@ -184,6 +184,14 @@ pub fn timeout(text: &str) -> Option<Duration> {
 pub fn asks_for_retry(text: &str) -> bool {
     has_word(text, "retry retries retrying retryable requeue nack backoff")
         && !has_word(text, "no non permanent display show succeed succeeded success successful")
+}
+
+/// Whether a consumer's response refuses its event for good, as `nack (requeue=false)` does.
+pub fn discards(text: &str) -> bool {
+    let joined = split(text).concat().replace("without", "no").replace("dont", "not");
+    let phrases = ["requeuefalse", "norequeue", "notrequeue", "noretry", "discard"];
+    let is_final = is_dead_letter(text) || phrases.iter().any(|phrase| joined.contains(phrase));
+    is_final && has_word(text, "nack reject")
 }
 
 /// Whether a message puts something into a queue.

@@ -19,6 +19,7 @@ const OWN_LOAD: &str = "Nothing drawn starts these, so they run under a load of 
 const LEFT_OUT: &str = "The design does not send these messages as they are drawn";
 const SOLID: &str = "Solid arrows back to a caller that waits are taken for responses";
 const ACKNOWLEDGED: &str = "These messages to a broker are taken for acknowledgements";
+const DISCARDED: &str = "These refusals drop the event, and publish no dead letter themselves";
 const SECOND: &str = "These messages follow a response, and are taken for a part of it";
 const OVERTAKING: &str = "These responses do not wait for the last call to their sender";
 const FAILED: &str = "The design answers with an error in place of these responses";
@@ -51,7 +52,7 @@ impl<'a> Builder<'a> {
         let frames = self.frames;
         let mut known = BTreeSet::new();
         for (at, frame) in frames.iter().enumerate() {
-            self.check_responses(frame, &frame.nodes, false, &mut known);
+            self.check_nodes(frame, &frame.nodes, false, &mut known);
             frame.overtaken_by.inspect(|response| self.note(OVERTAKING, self.cite(response)));
             let Some(root) = frame.caller.or(frame.message.and(Some(at))) else { continue };
             if frames[root].caller.is_none() && self.drafts[root].is_some() {
@@ -191,16 +192,15 @@ impl<'a> Builder<'a> {
         }
     }
 
-    fn check_responses(
-        &mut self,
-        frame: &Frame,
-        nodes: &[Node],
-        mut is_second: bool,
-        known: &mut Known,
-    ) {
+    fn check_nodes(&mut self, frame: &Frame, nodes: &[Node], mut is_late: bool, known: &mut Known) {
         for node in nodes {
             if let Node::Fragment(_, lanes) = node {
-                lanes.iter().for_each(|lane| self.check_responses(frame, lane, is_second, known));
+                lanes.iter().for_each(|lane| self.check_nodes(frame, lane, is_late, known));
+            } else if let Node::Call { frame: callee, is_sent: false, .. } = node {
+                // A consumer acknowledges only after its last step.
+                if is_late && !frame.events.is_empty() && !self.frames[*callee].is_dead {
+                    self.note_call(LATE, *callee);
+                }
             } else if let Node::Heard(message) = node {
                 known.insert(*message);
             } else if let Node::Response(message) = node {
@@ -215,13 +215,15 @@ impl<'a> Builder<'a> {
                 let is_plain = message.is_dotted
                     || matches!(to, Kind::Load | Kind::Broker)
                     || is_direct && (message.seems_response() || from.is_passive());
-                if from != Kind::Load && (is_second || !is_plain) {
-                    self.note(if is_second { SECOND } else { SOLID }, self.cite(message));
+                if from != Kind::Load && (is_late || !is_plain) {
+                    self.note(if is_late { SECOND } else { SOLID }, self.cite(message));
                 }
-                if to == Kind::Broker && !wording::is_acknowledgement(&message.text) {
+                if to == Kind::Broker && wording::discards(&message.text) {
+                    self.note(DISCARDED, self.cite(message));
+                } else if to == Kind::Broker && !wording::is_acknowledgement(&message.text) {
                     self.note(ACKNOWLEDGED, self.cite(message));
                 }
-                is_second = true;
+                is_late = true;
             }
         }
     }

@@ -21,7 +21,7 @@ use super::{Builder, Frame, Scope, has_calls, located, one_of, quoted, response,
 use crate::graph::{Act, Graph, Step, Target, fails, visit};
 use crate::kind::Kind;
 use crate::mermaid::sequence::calls::Node;
-use crate::mermaid::sequence::wording::{self, Outcome};
+use crate::mermaid::sequence::wording::{self, Outcome, discards};
 use crate::mermaid::sequence::{Branch, Fragment, Message, Operator, messages};
 use crate::words::has_word;
 
@@ -147,6 +147,14 @@ impl<'a> Builder<'a> {
         self.callees(nodes).any(|it| wording::undoes(it.text) && it.interrupted.is_none())
     }
 
+    /// The step for a response that tells of a failure. A broker delivers again only after `fail`.
+    fn refusal(&self, response: Option<&Message>, is_error: bool) -> Act {
+        let to_broker = response.filter(|it| self.graph.kind(it.to) == Kind::Broker);
+        let nack = to_broker.map_or("", |message| &message.text);
+        let is_failure = !discards(nack) && (is_error || wording::asks_for_retry(nack));
+        if is_failure { Act::Fail } else { Act::Reject }
+    }
+
     fn callees(&self, nodes: &[Node]) -> impl Iterator<Item = &Frame<'a>> {
         nodes.iter().filter_map(|node| match node {
             Node::Call { frame, .. } => Some(&self.frames[*frame]),
@@ -175,7 +183,7 @@ impl<'a> Builder<'a> {
         // A call that is tried again has its own outcome.
         let is_nested = matches!(nodes.last(), Some(Node::Fragment(..))) && own.is_none();
         if ends && has_failed && !is_nested && !exits(&steps) {
-            steps.push(Act::Fail.into());
+            steps.push(self.refusal(own.or(scope.response), true).into());
         } else if own.is_some() && !exits(&steps) {
             steps.push(Act::Return.into());
         }
@@ -309,8 +317,9 @@ impl<'a> Builder<'a> {
         for mut lane in lanes {
             let decision = self.decisions.get(&lane.branch.id).copied();
             let is_raised = matches!(decision, Some(Decision::Raised(_)));
-            let recovers =
-                response(lane.nodes).and_then(Message::outcome) == Some(Outcome::Success);
+            let own = response(lane.nodes);
+            let recovers = own.and_then(Message::outcome) == Some(Outcome::Success)
+                || own.is_some_and(|it| discards(&it.text));
             let is_relay = !has_calls(lane.nodes) && !(recovers && is_raised);
             // Such a lane sends a bad request, and does not react to one.
             let is_provoked = matches!(lane.nodes, [Node::Call { .. }, Node::Heard(message), ..] if message.outcome() == Some(Outcome::Rejection));
@@ -382,7 +391,8 @@ impl<'a> Builder<'a> {
             }
             let labels =
                 Vec::from_iter(lanes.iter().map(|it| located(&it.branch.label, it.branch.line)));
-            if lists.iter().any(|list| targets_of(list) != targets_of(&lists[0])) {
+            let effects = |list: &[Step]| (targets_of(list), fails(list));
+            if lists.iter().any(|list| effects(list) != effects(&lists[0])) {
                 self.note(SHARED, labels.join(" and "));
             }
             let why = format!("{} means that this fails", labels.join(" or "));
@@ -434,45 +444,37 @@ impl<'a> Builder<'a> {
                 && message.outcome() < Some(Outcome::Error)
                 && !has_word(&message.text, "reject")
         };
-        let exit = |lane: &Lane| match response(lane.nodes) {
+        let exit = |this: &Self, lane: &Lane| match response(lane.nodes) {
             Some(message)
                 if lane.outcome != Outcome::Success
                     && message.outcome() != Some(Outcome::Success)
                     && !is_acknowledged(message) =>
             {
-                Some(if scope.is_handler && lane.outcome >= Outcome::Error {
-                    Act::Fail
-                } else {
-                    Act::Reject
-                })
+                let is_error = scope.is_handler && lane.outcome >= Outcome::Error;
+                Some(this.refusal(Some(message), is_error))
             }
             Some(_) if !is_usual(lane) || !all_respond && !scope.is_last && usual > 1 => {
                 Some(Act::Return)
             }
             _ => is_break.then_some(Act::Return),
         };
-        let is_guard = |lane: &Lane| !is_usual(lane) && exit(lane).is_some();
-        let rare = lanes.iter().filter(|lane| !is_usual(lane) && !is_guard(lane)).count() as u32;
+        let is_rare = |lane: &&Lane| !is_usual(lane) && exit(self, lane).is_none();
+        let rare = lanes.iter().filter(is_rare).count() as u32;
         let weight = (100_u32.saturating_sub(rare * EXCEPTIONS) / usual.max(1) as u32).max(1);
 
         let mut branches = Vec::new();
         for lane in lanes {
             let label = quoted(&lane.branch.label);
-            let mut branch = Alternative {
-                weight: EXCEPTIONS,
-                label,
-                is_guard: is_guard(lane),
-                ..Alternative::default()
-            };
+            let exit = exit(self, lane);
+            let is_guard = !is_usual(lane) && exit.is_some();
+            let mut branch = Alternative { label, is_guard, ..Alternative::default() };
+            branch.weight = if is_usual(lane) { weight } else { EXCEPTIONS };
             if is_usual(lane) && usual == 1 && rare == 0 && lane.outcome == Outcome::Success {
                 branch.inline = Some(lane.nodes);
             } else {
-                branch.steps = self.steps(
-                    lane.nodes,
-                    Scope { is_last: scope.is_last || exit(lane).is_some(), ..scope },
-                );
-                branch.steps.extend(exit(lane).filter(|_| !exits(&branch.steps)).map(Step::from));
-                branch.weight = if is_usual(lane) { weight } else { EXCEPTIONS };
+                let is_last = scope.is_last || exit.is_some();
+                branch.steps = self.steps(lane.nodes, Scope { is_last, ..scope });
+                branch.steps.extend(exit.filter(|_| !exits(&branch.steps)).map(Step::from));
                 if !branch.steps.is_empty() {
                     let title = self.graph.components[scope.frame.component].title();
                     self.note(BY_CHANCE, format!("{} in {title}", branch.label));

@@ -319,9 +319,9 @@ impl<'a> Builder<'a> {
                     && self.graph.kind(scope.frame.component) != Kind::Load;
                 (is_sign && scope.depth < DEPTH).then_some(message)
             }
-            Node::Call { frame, .. } if scope.depth == 0 && !scope.frame.events.is_empty() => {
-                self.frames[frame].message.filter(|_| self.frames[frame].is_dead)
-            }
+            _ if scope.depth > 0 || scope.frame.events.is_empty() => None,
+            Node::Call { frame, .. } if self.frames[frame].is_dead => self.frames[frame].message,
+            Node::Response(message) if wording::discards(&message.text) => Some(message),
             _ => None,
         }
     }

@@ -160,6 +160,7 @@ const SHAPES: &str = "\
     Queue->>Mail: job|Mail->>DB: save|alt error|Mail->>Queue: nack (requeue=false)|end => try write db else reject => dead letter themselves: “nack (requeue=false)”
     Queue->>Mail: job|alt ok|Mail->>Queue: ack|Mail->>DB: save|else error|Mail->>Queue: nack|else fatal error|Mail->>Queue: nack to DLQ|end => reject => takes one by chance => waits for them: “save”
     Queue->>Mail: job|Mail->>Pay: a|Pay->>Fax: b|alt fax fails|Pay-->>Mail: 500|Mail->>Queue: nack to DLQ|end => try pay.a else reject
+    Shop->>Pay: a|Pay->>Shop: 201 Created (webhook id)|Pay->>DB: save => on a: send write db => !shop.created
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => write db send user-inbox.gone";
 
 #[test]

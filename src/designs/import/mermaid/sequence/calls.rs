@@ -308,7 +308,7 @@ impl<'a> Walker<'a, '_> {
         let is_worded = wording::is_response(text) || is_lost;
         let is_report = wording::begins_with(text, "report notify update delete");
         match self.graph.kind(from) {
-            Kind::Load => is_dotted && has_called,
+            Kind::Load => has_called && (is_dotted || wording::begins_with_status(text)),
             Kind::Broker if self.graph.kind(to) == Kind::Broker => has_called,
             Kind::Broker => {
                 let is_delivery = is_consumption(text) || self.polls.contains_key(&(from, to));
@@ -317,6 +317,7 @@ impl<'a> Walker<'a, '_> {
             }
             Kind::Store | Kind::Cache => has_called || is_dotted && distance.is_some(),
             _ if self.graph.kind(to) == Kind::Load => !self.notifies(own, to),
+            _ if has_called && wording::begins_with_status(text) => true,
             _ if is_dotted && is_open && is_awaited && distance == Some(0) => true,
             _ if has_word(text, "webhook callback") || wording::is_request(text) => false,
             _ if !is_dotted && distance > Some(0) && is_report => false,

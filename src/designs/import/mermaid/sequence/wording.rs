@@ -138,11 +138,14 @@ pub fn is_response(text: &str) -> bool {
 
 /// Whether a message to a broker is a consumer's response, and no event.
 pub fn is_acknowledgement(text: &str) -> bool {
-    let words = split(text);
     has_word(text, "ack acknowledge nack offset xack")
         || begins_with(text, "commit delete mark")
-        || words.first().and_then(|word| status(word)).is_some()
-        || words.len() == 1 && is_response(text)
+        || begins_with_status(text)
+        || split(text).len() == 1 && is_response(text)
+}
+
+pub fn begins_with_status(text: &str) -> bool {
+    split(text).iter().find(|word| *word != "http").is_some_and(|word| status(word).is_some())
 }
 
 pub fn is_retry(text: &str) -> bool {

@@ -161,6 +161,10 @@ const SHAPES: &str = "\
     Queue->>Mail: job|alt ok|Mail->>Queue: ack|Mail->>DB: save|else error|Mail->>Queue: nack|else fatal error|Mail->>Queue: nack to DLQ|end => reject => takes one by chance => waits for them: “save”
     Queue->>Mail: job|Mail->>Pay: a|Pay->>Fax: b|alt fax fails|Pay-->>Mail: 500|Mail->>Queue: nack to DLQ|end => try pay.a else reject
     Shop->>Pay: a|Pay->>Shop: 201 Created (webhook id)|Pay->>DB: save => on a: send write db => !shop.created
+    Shop->>Stripe: a|alt Stripe fails|Shop->>Queue: later|Queue->>Stripe: Retry 1|Queue->>Stripe: Retry 2|Queue->>Stripe: Retry 3|alt retries exhausted|Shop->>DB: save|end|end => else publish queue.later write db => retries=3
+    loop 3 attempts|Shop->>Pay: a|alt timeout|Shop->>Pay: retry a|end|end => try pay.a else fail => retries=2
+    Shop->>Pay: a|alt pay fails|Queue->>Pay: Retry 1|alt retries exhausted|Shop->>DB: save|end|end => on top of the retries of their edge: “Retry 1”
+    Shop->>Pay: a|loop 3 retries|Shop->>Pay: a|end => on top of the retries of their edge: “a” (Shop → Pay) in line 5
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => write db send user-inbox.gone";
 
 #[test]

@@ -380,7 +380,9 @@ impl<'a> Walker<'a, '_> {
         frame.message = Some(message);
         // `Retry payment` is the operation of the earlier call that it resembles most.
         let is_earlier = |it: &&Frame| {
-            it.component == frame.component && it.message.is_some_and(|it| it.from == message.from)
+            let has_sender = it.message.is_some_and(|it| it.from == message.from);
+            it.component == frame.component
+                && (has_sender || it.caller.is_some() && it.caller == frame.caller)
         };
         let mut text = &*message.text;
         if wording::is_repetition(text) {

@@ -31,6 +31,7 @@ const SERIAL: &str = "These calls are drawn in parallel, but wait for another br
 const MERGED: &str = "These are drawn again with other steps, and share one operation";
 const UNCONSUMED: &str = "These messages to a broker are events that no service consumes";
 const RELAYED: &str = "Whoever causes these messages sends them in place of a store or a broker";
+const STACKED: &str = "These calls repeat an earlier one, on top of the retries of their edge";
 const ONCE: &str = "These loops repeat nothing";
 const UNDECIDED: &str = "Conditions left out, because no call that can fail leads to them";
 const UNTESTED: &str = "These branches make no call, and no step tests their condition";
@@ -183,6 +184,11 @@ impl<'a> Builder<'a> {
                 None if other > at && caller < Some(at) => self.note_call(EARLY, other),
                 _ => {}
             }
+        }
+
+        let is_before = |other: &usize| fork(&frames[*other].path, &frames[at].path).is_none();
+        if (0..at).rev().take(LOOKAHEAD).filter(is_before).any(|other| self.is_stacked(at, other)) {
+            self.note_call(STACKED, at);
         }
 
         let is_in = |branch: &Branch| frames[at].path.iter().any(|own| own.1.id == branch.id);

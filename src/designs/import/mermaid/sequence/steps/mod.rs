@@ -18,7 +18,7 @@ use super::wording::{self, Outcome};
 use super::{Branch, DrawnTime, Fragment, Item, Message, Operator, messages};
 use crate::complete::work;
 use crate::graph::{Act, Arrow, Call, Graph, Meaning, Operation, Policy, Setting};
-use crate::graph::{Step, Target, fails};
+use crate::graph::{Step, Target, fails, visit};
 use crate::kind::{Guess, Kind};
 use crate::mermaid::labels;
 use crate::names::one_line;
@@ -61,6 +61,8 @@ struct Builder<'a> {
     decisions: BTreeMap<usize, Decision>,
     /// The steps of each frame before those of one operation are merged, until the audit has followed them.
     drafts: Vec<Option<Vec<Step>>>,
+    /// The frames that retry their calls, each with the callee.
+    retried: Vec<(Option<usize>, usize)>,
     /// The items of each remark.
     notes: BTreeMap<&'static str, Vec<String>>,
 }
@@ -81,6 +83,7 @@ pub fn add<'a>(
         known: BTreeMap::new(),
         decisions: BTreeMap::new(),
         drafts: vec![Some(Vec::new()); frames.len()],
+        retried: Vec::new(),
         notes: BTreeMap::new(),
     };
     for at in (0..frames.len()).rev() {
@@ -182,6 +185,7 @@ impl<'a> Builder<'a> {
         let scope =
             Scope { frame, is_last: true, is_handler: false, response: None, times: 1, depth: 0 };
         self.extend(&mut steps, nodes, scope);
+        visit(&mut steps, &mut |step| self.fold_repetitions(step, scope));
         self.drafts[at] = Some(steps.clone());
 
         for event in &frame.events {
@@ -375,10 +379,42 @@ impl<'a> Builder<'a> {
         if stated > Some(retries) {
             self.note(CAPPED, format!("{retries} for {}", quoted(text)));
         }
+        self.retried.push((self.frames.element_offset(scope.frame), callee.component));
         let policy = self.policy(scope.frame, callee.component);
+        policy.settings.retain(|setting| stated.is_none() || !setting.is(keys::RETRIES));
         policy.settings.push(Setting::new(keys::RETRIES, retries));
         policy.states_retries |= stated.is_some();
         policy.explain(&format!("the diagram says {}", quoted(text)));
+    }
+
+    /// Whether a call or a delivery repeats an earlier call, although the edge of that has retries.
+    fn is_stacked(&self, at: usize, earlier: usize) -> bool {
+        let [again, first] = [at, earlier].map(|at| &self.frames[at]);
+        let is_same = || wording::essence(again.text) == wording::essence(first.text);
+        again.component == first.component
+            && self.retried.contains(&(first.caller, first.component))
+            && (again.caller == first.caller && is_same() || wording::is_repetition(again.text))
+    }
+
+    /// Lets the retries of an edge replace those that the handler of a `try` draws as calls.
+    fn fold_repetitions(&mut self, step: &mut Step, scope: Scope) {
+        let Act::Try { body, handler, .. } = &mut step.act else { return };
+        let [Call { frame: Some(tried), target, .. }] = *body[0].own_calls() else { return };
+        let repeated = |step: &Step| match step.own_calls() {
+            [call] => call.frame.filter(|at| self.is_stacked(*at, tried)),
+            _ => None,
+        };
+        // Unless the branch tells of exhaustion, its other steps may follow a retry that succeeds.
+        let frames = self.frames;
+        let is_bare = handler.iter().all(|step| repeated(step).is_some());
+        let is_safe = |at: usize| is_bare || frames[at].path.iter().any(|it| it.1.retry.is_some());
+        let drawn = handler.extract_if(.., |step| repeated(step).is_some_and(is_safe)).count();
+        if drawn > 0 && handler.is_empty() {
+            handler.push(Act::Fail.into());
+        }
+        if drawn > 0 && !self.policy(scope.frame, target.component).states_retries {
+            self.set_retries(scope, target, &format!("{drawn} retries"));
+        }
     }
 
     fn repeat(

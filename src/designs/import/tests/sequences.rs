@@ -165,6 +165,7 @@ const SHAPES: &str = "\
     loop 3 attempts|Shop->>Pay: a|alt timeout|Shop->>Pay: retry a|end|end => try pay.a else fail => retries=2
     Shop->>Pay: a|alt pay fails|Queue->>Pay: Retry 1|alt retries exhausted|Shop->>DB: save|end|end => on top of the retries of their edge: “Retry 1”
     Shop->>Pay: a|loop 3 retries|Shop->>Pay: a|end => on top of the retries of their edge: “a” (Shop → Pay) in line 5
+    Shop->>Redis: PUBLISH sold|Shop->>Redis: price changed|Shop->>Redis: SET a|Redis->>Mail: price changed => on redis.price-changed => (lines: 5)
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => write db send user-inbox.gone";
 
 #[test]

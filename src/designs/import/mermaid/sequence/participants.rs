@@ -110,25 +110,31 @@ fn find_queue(graph: &mut Graph, items: &mut [Item], at: usize) {
     let is_channel = has_word(&name, "channel buffer") && has(wording::is_fetch);
     let is_queue =
         is_channel || is_drained && is_pure || kind == Kind::Cache && (is_drained || is_fed);
-    let has_values = (kind == Kind::Cache || product == Some("redis")) && is_fed && has(is_value);
+    let has_values = (kind == Kind::Cache || product == Some("redis")) && is_fed;
+    // What a cache passes on to another participant is an event, with or without a verb.
+    let passed_on = |from: usize| messages(items).filter(move |it| it.from == at && it.to != from);
+    let is_event = |own: &Message| passed_on(own.from).any(|it| it.text.contains(&own.text));
+    let values = inbound.iter().filter(|it| has_values && is_value(&it.text) && !is_event(it));
+    let values = Vec::from_iter(values.map(|message| message.line));
 
     if is_queue && !is_stated && kind != Kind::Broker {
         let guess = Guess::new(Kind::Broker, "its messages use it as a queue");
         graph.components[at].guess = Guess { product, ..guess };
         graph.components[at].notes.retain(|note| note != NO_CLUE);
     }
-    if has_values && graph.kind(at) == Kind::Broker {
+    if !values.is_empty() && graph.kind(at) == Kind::Broker {
         let broker = graph.components[at].clone();
         let label = format!("{} values", broker.title());
         let id = format!("{}: values", broker.id);
         let guess = Guess { product, ..Guess::new(Kind::Cache, "these messages are no events") };
+        let lines = Vec::from_iter(values.iter().map(usize::to_string)).join(", ");
         graph.remark(format!(
-            "{} is both a queue and a cache, so it becomes two blocks, which fail separately; the cache is {label}",
+            "{} is both a queue and a cache, so it becomes two blocks, which fail separately; the cache is {label} (lines: {lines})",
             broker.title()
         ));
         let cache = graph.component(&id);
         graph.components[cache] = Component { id, label, guess, ..broker };
-        move_values(items, at, cache, &mut None);
+        move_values(items, at, cache, &values, &mut None);
     }
 }
 
@@ -138,18 +144,24 @@ fn is_value(text: &str) -> bool {
 }
 
 /// Lets a cache get the messages to a broker that are about values, and respond to the `asker` of the latest.
-fn move_values(items: &mut [Item], broker: usize, cache: usize, asker: &mut Option<usize>) {
+fn move_values(
+    items: &mut [Item],
+    broker: usize,
+    cache: usize,
+    lines: &[usize],
+    asker: &mut Option<usize>,
+) {
     for item in items {
         match item {
             Item::Fragment(fragment) => {
                 let before = *asker;
                 for branch in &mut fragment.branches {
                     *asker = before;
-                    move_values(&mut branch.items, broker, cache, asker);
+                    move_values(&mut branch.items, broker, cache, lines, asker);
                 }
             }
-            Item::Message(Message { from, to, text, .. }) if *to == broker => {
-                *asker = is_value(text).then_some(*from);
+            Item::Message(Message { line, from, to, .. }) if *to == broker => {
+                *asker = lines.contains(line).then_some(*from);
                 *to = if asker.is_some() { cache } else { broker };
             }
             Item::Message(Message { from, to, text, .. }) => {

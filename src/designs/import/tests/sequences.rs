@@ -166,6 +166,7 @@ const SHAPES: &str = "\
     Shop->>Pay: a|alt pay fails|Queue->>Pay: Retry 1|alt retries exhausted|Shop->>DB: save|end|end => on top of the retries of their edge: “Retry 1”
     Shop->>Pay: a|loop 3 retries|Shop->>Pay: a|end => on top of the retries of their edge: “a” (Shop → Pay) in line 5
     Shop->>Redis: PUBLISH sold|Shop->>Redis: price changed|Shop->>Redis: SET a|Redis->>Mail: price changed => on redis.price-changed => (lines: 5)
+    Shop->>Queue: sold|Mail->>Queue: claim(worker)|Queue-->>Mail: id|alt done|Mail->>Queue: ack|else throttled|Mail->>Queue: nack|end => on queue.sold: fail if 5%
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => write db send user-inbox.gone";
 
 #[test]

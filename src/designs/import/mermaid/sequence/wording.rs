@@ -208,7 +208,7 @@ pub fn is_consumption(text: &str) -> bool {
     let verb = essence(text).into_iter().next().unwrap_or_default();
     has_word_prefix(&verb, "consum subscrib listen poll pull dequeu receiv deliver")
         || has_word_prefix(text, "dequeue brpop blpop rpop lpop blmove bzpop xread")
-        || has_word(&verb, "pop pick take claim process") && has_word(text, JOBS)
+        || has_word(&verb, "pop pick take claim lease process") && has_word(text, JOBS)
         || has_word(&verb, "get fetch")
             && split(text).last().is_some_and(|it| has_word(it, "job task"))
 }
@@ -219,6 +219,7 @@ pub fn is_fetch(text: &str) -> bool {
     // `GetPrice message` names an event, and `get pending orders` does not.
     let first = text.split([' ', '_', '(']).next().unwrap_or_default().to_lowercase();
     is_consumption(text) && verb != "deliver"
+        || text.split('(').next().is_some_and(|name| is_one_of(name.trim(), "claim lease"))
         || is_one_of(&first, "get fetch read wait take pop") && !has_word(text, "request command")
 }
 

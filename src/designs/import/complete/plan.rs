@@ -32,6 +32,8 @@ const MAX_PROMISES: usize = 8;
 const PATIENCE: u64 = 5_000_000;
 /// The timeout that the language has by default, in microseconds.
 const DEFAULT_TIMEOUT: u64 = 30_000_000;
+/// The least guessed timeout in a `try`, so that a callee that is merely slow does not take the error branch.
+pub const MIN_TRIED_TIMEOUT: Duration = Duration::millis(200);
 /// The longest timeout, in microseconds.
 const MAX_TIMEOUT: u64 = 50_000_000_000;
 
@@ -370,8 +372,9 @@ fn edges(graph: &Graph, costs: &Costs) -> Vec<Edge> {
                 false => "guess: optional, because its dependency has required: false",
             });
         }
-        let recovers = graph.components[from].steps().any(|step| step.recovers_from(to));
-        if graph.is_optional(from, to) || recovers || only_saves_reads(graph, from, to) {
+        if graph.components[from].steps().any(|step| step.recovers_from(to)) {
+            policy.timeout.get_or_insert(short_timeout(longest).max(MIN_TRIED_TIMEOUT));
+        } else if graph.is_optional(from, to) || only_saves_reads(graph, from, to) {
             policy.timeout.get_or_insert(short_timeout(longest));
         }
         let least = if graph.kind(from) == Kind::Load { 2_000_000 } else { 1_000_000 };

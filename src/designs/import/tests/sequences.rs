@@ -49,7 +49,7 @@ fn a_client_that_gets_a_response_has_asked() {
 /// `survives db` and `needs db` say what a run without that block does.
 const SHAPES: &str = "\
     Shop->>Ads: get|alt ok|Shop->>DB: save|else timeout|Shop->>Spare: get|end|Shop->>Mail: greet => try ads.get failed = 0 else spare.get failed = 1 if failed = 0: write db mail.greet
-    Shop->>East: get|East--xShop: timeout|Shop->>West: get|Shop-->>User: 200 => try east.get else west.get
+    Shop->>East: get|East--xShop: timeout|Shop->>West: get|Shop-->>User: 200 => try east.get else west.get => east timeout=200ms
     Shop->>Pay: charge|Pay-->>Shop: success/failure|Shop->>DB: save => !try
     alt card|Shop->>Card: charge|Shop->>DB: save|else invoice|Shop->>Bill: post|else voucher|end => if 33%: card.charge write db else if 50%: bill.post service
     alt known|Shop-->>User: page|end|Shop->>DB: load => return if 50% read db

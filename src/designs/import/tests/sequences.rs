@@ -20,27 +20,6 @@ fn drawn(statements: &str, phrases: &[&str]) -> Report {
 }
 
 #[test]
-fn an_error_branch_handles_the_failure_of_its_call() {
-    let usual = "Bank-->>Shop: ok|Shop->>DB: save|Shop-->>User: 200";
-    let error = "Shop->>Queue: enqueue payment|Shop-->>User: 202";
-    let call = "Shop->>Bank: charge";
-    for fragment in [
-        format!("{call}|alt paid|{usual}|else timeout|{error}|end"),
-        format!("{call}|alt Bank is down|Bank->>Shop: Return 503|{error}|else|{usual}|end"),
-        format!("{call}|alt|{usual}|else|Bank--xShop: nothing|{error}|end"),
-        format!("{call}|break when the payment fails|{error}|end|{usual}"),
-        format!("{call}|opt success|{usual}|end|opt failure|{error}|end"),
-        format!("alt good day|{call}|{usual}|else outage|{call}|Bank-->>Shop: 504|{error}|end"),
-        format!("alt circuit closed|{call}|{usual}|else circuit open|{error}|end"),
-        format!("critical payment|{call}|{usual}|option no connection|{error}|end"),
-    ] {
-        let steps = "try bank.charge else publish queue.payment return write db";
-        let report = drawn(&format!("User->>Shop: buy|{fragment}"), &[steps, "!if "]);
-        assert!(survives(&report, "bank") && !survives(&report, "db"), "{fragment}");
-    }
-}
-
-#[test]
 fn a_client_that_gets_a_response_has_asked() {
     drawn("Shop->>DB: load|Shop-->>Client: 200", &["do shop.handle", "request is added", "!send"]);
 }
@@ -167,6 +146,14 @@ const SHAPES: &str = "\
     Shop->>Pay: a|loop 3 retries|Shop->>Pay: a|end => on top of the retries of their edge: “a” (Shop → Pay) in line 5
     Shop->>Redis: PUBLISH sold|Shop->>Redis: price changed|Shop->>Redis: SET a|Redis->>Mail: price changed => on redis.price-changed => (lines: 5)
     Shop->>Queue: sold|Mail->>Queue: claim(worker)|Queue-->>Mail: id|alt done|Mail->>Queue: ack|else throttled|Mail->>Queue: nack|end => on queue.sold: fail if 5%
+    Shop->>Bank: charge|alt paid|Bank-->>Shop: ok|Shop->>DB: save|Shop-->>User: 200|else timeout|Shop->>Queue: enqueue payment|Shop-->>User: 202|end => try bank.charge else publish queue.payment return write db => !if  => survives bank => needs db
+    Shop->>Bank: charge|alt Bank is down|Bank->>Shop: Return 503|Shop->>Queue: enqueue payment|Shop-->>User: 202|else|Bank-->>Shop: ok|Shop->>DB: save|Shop-->>User: 200|end => try bank.charge else publish queue.payment return write db => !if  => survives bank => needs db
+    Shop->>Bank: charge|alt|Bank-->>Shop: ok|Shop->>DB: save|Shop-->>User: 200|else|Bank--xShop: nothing|Shop->>Queue: enqueue payment|Shop-->>User: 202|end => try bank.charge else publish queue.payment return write db => !if  => survives bank => needs db
+    Shop->>Bank: charge|break when the payment fails|Shop->>Queue: enqueue payment|Shop-->>User: 202|end|Bank-->>Shop: ok|Shop->>DB: save|Shop-->>User: 200 => try bank.charge else publish queue.payment return write db => !if  => survives bank => needs db
+    Shop->>Bank: charge|opt success|Bank-->>Shop: ok|Shop->>DB: save|Shop-->>User: 200|end|opt failure|Shop->>Queue: enqueue payment|Shop-->>User: 202|end => try bank.charge else publish queue.payment return write db => !if  => survives bank => needs db
+    alt good day|Shop->>Bank: charge|Bank-->>Shop: ok|Shop->>DB: save|Shop-->>User: 200|else outage|Shop->>Bank: charge|Bank-->>Shop: 504|Shop->>Queue: enqueue payment|Shop-->>User: 202|end => try bank.charge else publish queue.payment return write db => !if  => survives bank => needs db
+    alt circuit closed|Shop->>Bank: charge|Bank-->>Shop: ok|Shop->>DB: save|Shop-->>User: 200|else circuit open|Shop->>Queue: enqueue payment|Shop-->>User: 202|end => try bank.charge else publish queue.payment return write db => !if  => survives bank => needs db
+    critical payment|Shop->>Bank: charge|Bank-->>Shop: ok|Shop->>DB: save|Shop-->>User: 200|option no connection|Shop->>Queue: enqueue payment|Shop-->>User: 202|end => try bank.charge else publish queue.payment return write db => !if  => survives bank => needs db
     Cron->>DB: delete|DB->>User: gone => load of their own: “delete” => write db send user-inbox.gone";
 
 #[test]

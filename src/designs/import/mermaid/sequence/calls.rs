@@ -93,12 +93,10 @@ struct Walker<'a, 'g> {
 /// The frames of a diagram, each after its caller.
 pub fn frames<'a>(graph: &mut Graph, items: &'a [Item]) -> Vec<Frame<'a>> {
     let participants = 0..graph.components.len();
+    let entry = |component| Frame { component, ..Frame::default() };
     let mut walker = Walker {
         graph,
-        frames: participants
-            .clone()
-            .map(|component| Frame { component, ..Frame::default() })
-            .collect(),
+        frames: participants.clone().map(entry).collect(),
         state: State { current: participants.collect(), ..State::default() },
         path: Vec::new(),
         later: Vec::new(),
@@ -155,9 +153,8 @@ impl<'a> Walker<'a, '_> {
             }
             for (at, (frame, length)) in self.frames.iter_mut().zip(&lengths).enumerate() {
                 if frame.nodes.len() > *length {
-                    let part = parts
-                        .entry(at)
-                        .or_insert_with(|| branches.iter().map(|_| Vec::new()).collect());
+                    let empty = || branches.iter().map(|_| Vec::new()).collect();
+                    let part = parts.entry(at).or_insert_with(empty);
                     part[nth] = frame.nodes.split_off(*length);
                 }
             }

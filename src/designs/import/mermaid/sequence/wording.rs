@@ -28,6 +28,8 @@ const REJECTIONS: &str = "invalid unauthori unauthenti forbid denie deny reject 
                           outofstock soldout toomany ratelimited badrequest 4xx";
 const ERRORS: &str = "fail error exception unsuccess exhaust abort rollback compensat refund release revert undo \
                       erro falh fallo falla echec erreur fehl ошибк сбой";
+const FOREIGN_OUTAGES: &str = "超时 不可用 タイムアウト таймаут недоступ indisponi";
+const FOREIGN_ERRORS: &str = "失败 失敗 错误 异常 エラー 실패 오류";
 /// What fails because of the request, and not because of a call.
 const CHECKS: &str = "valid verif auth login credential password signature";
 /// What is unavailable because it is taken, and not because it is down.
@@ -77,8 +79,7 @@ pub fn outcome(text: &str) -> Option<Outcome> {
         Some(Outcome::Success)
     } else if has_word(&phrases, "unavailable notavailable") && has_word(text, GOODS) {
         Some(Outcome::Rejection)
-    } else if is_outage(&phrases) || has_any("超时 不可用 タイムアウト таймаут недоступ indisponi")
-    {
+    } else if is_outage(&phrases) || has_any(FOREIGN_OUTAGES) {
         Some(Outcome::Outage)
     } else if has_word(text, "miss") || has_word(text, "cache") && !is_error(text) {
         Some(Outcome::Success)
@@ -89,10 +90,7 @@ pub fn outcome(text: &str) -> Option<Outcome> {
         || is_error(text) && has_word_prefix(text, CHECKS)
     {
         Some(Outcome::Rejection)
-    } else if is_error(text)
-        || is_rejection(text)
-        || has_any("失败 失敗 错误 异常 エラー 실패 오류")
-    {
+    } else if is_error(text) || is_rejection(text) || has_any(FOREIGN_ERRORS) {
         Some(Outcome::Error)
     } else {
         (has_word(text, SUCCESSES) || has_any("成功 성공 успе sucesso exito"))
@@ -118,9 +116,7 @@ pub fn is_absence(text: &str) -> bool {
 }
 
 pub fn is_request(text: &str) -> bool {
-    ["GET /", "POST /", "PUT /", "PATCH /", "DELETE /"]
-        .iter()
-        .any(|method| text.starts_with(method))
+    text.split_once(" /").is_some_and(|(method, _)| is_one_of(method, "GET POST PUT PATCH DELETE"))
 }
 
 /// Whether a call tells of a failure, or undoes an earlier step.
@@ -282,19 +278,13 @@ pub fn likeness(condition: &str, text: &str) -> usize {
 pub fn writes(text: &str) -> Option<bool> {
     const READS: &str = "read quer get fetch load download list search select look find check retriev verif validat";
     const WRITES: &str = "insert update upsert delete del save write create mark set hset setex";
+    const STEMS: &str = "commit upsert remov invalidat incr decr deduct reserv rollback";
+    const VERBS: &str = "add cache log mark begin reset acquire release lock unlock \
+                         expire evict revoke refresh register apply claim exec zincrby hincrby sadd";
     let words = split(&text.to_lowercase().replace("for update", ""));
     let is_named = words.iter().any(|word| is_one_of(word, WRITES)).then_some(true);
     let verbs = split(text).into_iter().find_map(|word| {
-        let writes = is_write(&word)
-            || has_word_prefix(
-                &word,
-                "commit upsert remov invalidat incr decr deduct reserv rollback",
-            )
-            || has_word(&word, "add cache log mark begin reset acquire release lock unlock")
-            || has_word(
-                &word,
-                "expire evict revoke refresh register apply claim exec zincrby hincrby sadd",
-            );
+        let writes = is_write(&word) || has_word_prefix(&word, STEMS) || has_word(&word, VERBS);
         (writes || has_word_prefix(&word, READS)).then_some(writes)
     });
     let has = |words: &str| words.split(' ').any(|it| text.to_lowercase().contains(it));

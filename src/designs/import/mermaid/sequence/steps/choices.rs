@@ -230,31 +230,21 @@ impl<'a> Builder<'a> {
             _ => targets_of(&steps[at..=at]),
         };
         if let Some(culprit) = culprit {
-            return candidates
-                .into_iter()
-                .find(|at| tried(*at).iter().any(|target| target.component == culprit));
+            let is_culprit = |target: &Target| target.component == culprit;
+            return candidates.into_iter().find(|at| tried(*at).iter().any(is_culprit));
         }
 
         let likeness = |at: &usize| {
-            let text = |target: &Target| {
-                format!(
-                    "{} {}",
-                    self.graph.components[target.component].title(),
-                    self.graph[*target].name
-                )
-            };
+            let title = |target: &Target| self.graph.components[target.component].title();
+            let text = |target: &Target| format!("{} {}", title(target), self.graph[*target].name);
             // An event such as `payment-completed` tells of the success, and is not what fails.
             let tells = |target: &&Target| {
                 *at < start
                     || !self.graph.kind(target.component).is_passive()
                     || lane.outcome == Outcome::Outage
             };
-            tried(*at)
-                .iter()
-                .filter(tells)
-                .map(|target| wording::likeness(&lane.branch.label, &text(target)))
-                .max()
-                .unwrap_or(0)
+            let score = |target: &Target| wording::likeness(&lane.branch.label, &text(target));
+            tried(*at).iter().filter(tells).map(score).max().unwrap_or(0)
         };
         let named =
             candidates.iter().copied().rev().filter(|at| likeness(at) > 0).max_by_key(likeness);
@@ -278,12 +268,9 @@ impl<'a> Builder<'a> {
         parts: &'a [Vec<Node<'a>>],
         scope: Scope<'a>,
     ) {
-        let lanes = fragment.branches.iter().zip(parts).map(|(branch, nodes)| Lane {
-            branch,
-            nodes,
-            outcome: branch.outcome(),
-        });
-        let mut lanes = Vec::from_iter(lanes);
+        let lane = |branch: &'a Branch, nodes| Lane { branch, nodes, outcome: branch.outcome() };
+        let pairs = fragment.branches.iter().zip(parts);
+        let mut lanes = Vec::from_iter(pairs.map(|(branch, nodes)| lane(branch, nodes)));
         // Beside the branch of an outage, one that ends with a 4xx status is not about the failure of a call.
         let has_outage = lanes.iter().any(|lane| lane.outcome == Outcome::Outage);
         for lane in lanes.iter_mut().filter(|lane| has_outage && lane.outcome == Outcome::Error) {
@@ -327,9 +314,8 @@ impl<'a> Builder<'a> {
             let is_error = lane.outcome >= Outcome::Error;
             let mut responses = messages(&lane.branch.items).filter(|it| it.seems_response());
             let is_silent = is_error && lane.nodes.is_empty() && !lane.branch.items.is_empty();
-            let is_elsewhere = is_silent
-                && scope.frame.is_awaited
-                && responses.all(|it| it.to != scope.frame.component);
+            let is_unheard = responses.all(|it| it.to != scope.frame.component);
+            let is_elsewhere = is_silent && scope.frame.is_awaited && is_unheard;
             if lane.outcome == Outcome::Success || is_provoked && decision.is_none() {
                 by_chance.push(lane);
             } else if is_relay && (decision.is_some() || is_leaf && has_errors) || is_elsewhere {
@@ -415,10 +401,8 @@ impl<'a> Builder<'a> {
     }
 
     fn decide(&mut self, lane: &Lane, scope: Scope, steps: &[Step]) {
-        let is_raised = matches!(
-            steps.last(),
-            Some(Step { act: Act::Fail | Act::Reject, share: Ppm::ONE, .. })
-        );
+        let end = steps.last().filter(|last| last.share == Ppm::ONE);
+        let is_raised = end.is_some_and(|last| matches!(last.act, Act::Fail | Act::Reject));
         let raiser = self.frames.element_offset(scope.frame).filter(|_| is_raised);
         self.decisions.insert(lane.branch.id, raiser.map_or(Decision::Hidden, Decision::Raised));
     }

@@ -75,11 +75,10 @@ pub fn add<'a>(
     attempts: &[Branch],
     times: &[DrawnTime],
 ) {
-    let targets = frames.iter().map(|frame| frame.operation).collect();
     let mut builder = Builder {
         graph,
         frames,
-        targets,
+        targets: frames.iter().map(|frame| frame.operation).collect(),
         known: BTreeMap::new(),
         decisions: BTreeMap::new(),
         drafts: vec![Some(Vec::new()); frames.len()],
@@ -126,10 +125,8 @@ fn has_calls(nodes: &[Node]) -> bool {
 }
 
 fn response<'a>(nodes: &[Node<'a>]) -> Option<&'a Message> {
-    nodes
-        .iter()
-        .rev()
-        .find_map(|node| if let Node::Response(message) = node { Some(*message) } else { None })
+    let mut last_first = nodes.iter().rev();
+    last_first.find_map(|it| if let Node::Response(message) = it { Some(*message) } else { None })
 }
 
 fn targets_of(steps: &[Step]) -> Vec<Target> {
@@ -293,10 +290,8 @@ impl<'a> Builder<'a> {
                 }
                 Node::Heard(_) | Node::Response(_) => {}
                 Node::Fragment(fragment, lanes) => {
-                    let is_last = scope.is_last
-                        && rest
-                            .iter()
-                            .all(|node| matches!(node, Node::Heard(_) | Node::Response(_)));
+                    let is_step = |it: &Node| matches!(it, Node::Call { .. } | Node::Fragment(..));
+                    let is_last = scope.is_last && !rest.iter().any(is_step);
                     let scope =
                         Scope { is_last, response: response(rest).or(scope.response), ..scope };
                     match fragment.operator {
@@ -455,10 +450,8 @@ impl<'a> Builder<'a> {
         let mut rest = Vec::new();
         for lane in lanes {
             let mut own = self.steps(lane, Scope { is_last: false, ..scope });
-            if let (
-                Act::Call(calls),
-                Some(Step { act: Act::Call(first), share: Ppm::ONE, times: 1, .. }),
-            ) = (&mut fork.act, own.first())
+            if let Act::Call(calls) = &mut fork.act
+                && let [Step { act: Act::Call(first), share: Ppm::ONE, times: 1, .. }, ..] = &*own
                 && self.graph.kind(first[0].target.component) != Kind::Broker
                 && calls.len() + first.len() <= PARTS
             {

@@ -75,7 +75,8 @@ fn calls_are_numbered_on_their_routes() {
         Vec::from_iter(labels.map(written).filter(|words| !words.is_empty()))
     };
     assert_eq!(labels(0), ["browse", "1 read"]);
-    assert_eq!(labels(1), ["buy", "2 write", "3 charge", "3 if cards fails", "4 publish sold"]);
+    // The label of the fallback has room for its number only.
+    assert_eq!(labels(1), ["buy", "2 write", "3 charge", "3", "4 publish sold"]);
 }
 
 #[test]

@@ -11,7 +11,7 @@ use language::keys;
 use language::quantity::Delay;
 
 use super::bursts::{Bursts, Resource};
-use super::plan::{MIN_TRIED_TIMEOUT, short_timeout};
+use super::plan::{short_timeout, tried_timeout};
 use super::regions::distance;
 use super::steps::{locks_row, work};
 use crate::gather::Gather;
@@ -266,8 +266,7 @@ impl Costs {
                 // A stated timeout also counts before a failure, or callers would give up before it expires.
                 let waits = body.iter().flat_map(Step::calls).filter_map(|call| {
                     let policy = graph.policy(at.component, call.target.component);
-                    let guess = (!fails(handler))
-                        .then(|| short_timeout(tried.longest).max(MIN_TRIED_TIMEOUT));
+                    let guess = (!fails(handler)).then(|| tried_timeout(tried.longest));
                     let attempts = 1 + u64::from(policy.number(keys::RETRIES).unwrap_or(0));
                     Some(policy.timeout.or(guess)?.0.saturating_mul(attempts))
                 });

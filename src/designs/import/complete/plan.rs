@@ -32,8 +32,6 @@ const MAX_PROMISES: usize = 8;
 const PATIENCE: u64 = 5_000_000;
 /// The timeout that the language has by default, in microseconds.
 const DEFAULT_TIMEOUT: u64 = 30_000_000;
-/// The least guessed timeout in a `try`, so that a callee that is merely slow does not take the error branch.
-pub const MIN_TRIED_TIMEOUT: Duration = Duration::millis(200);
 /// The longest timeout, in microseconds.
 const MAX_TIMEOUT: u64 = 50_000_000_000;
 
@@ -373,7 +371,7 @@ fn edges(graph: &Graph, costs: &Costs) -> Vec<Edge> {
             });
         }
         if graph.components[from].steps().any(|step| step.recovers_from(to)) {
-            policy.timeout.get_or_insert(short_timeout(longest).max(MIN_TRIED_TIMEOUT));
+            policy.timeout.get_or_insert(tried_timeout(longest));
         } else if graph.is_optional(from, to) || only_saves_reads(graph, from, to) {
             policy.timeout.get_or_insert(short_timeout(longest));
         }
@@ -400,6 +398,11 @@ fn only_saves_reads(graph: &Graph, from: usize, cache: usize) -> bool {
 /// point of failure, although no file says how long its clients wait.
 pub fn short_timeout(longest: u64) -> Duration {
     round_up(longest.saturating_mul(2))
+}
+
+/// The guessed timeout in a `try`. Its floor keeps a callee that is merely slow from taking the error branch.
+pub fn tried_timeout(longest: u64) -> Duration {
+    short_timeout(longest).max(Duration::millis(200))
 }
 
 /// Rounds microseconds up, in the series 1, 2, 5, 10, 20, …

@@ -402,7 +402,8 @@ impl<'a> Builder<'a> {
         // Unless the branch tells of exhaustion, its other steps may follow a retry that succeeds.
         let frames = self.frames;
         let is_bare = handler.iter().all(|step| repeated(step).is_some());
-        let is_safe = |at: usize| is_bare || frames[at].path.iter().any(|it| it.1.retry.is_some());
+        let is_exhausted = |at: usize| frames[at].path.iter().any(|(_, own)| own.retry.is_some());
+        let is_safe = |at: usize| is_bare || is_exhausted(at);
         let drawn = handler.extract_if(.., |step| repeated(step).is_some_and(is_safe)).count();
         if drawn > 0 && handler.is_empty() {
             handler.push(Act::Fail.into());

@@ -30,7 +30,8 @@ const BOTH: &str = "These are drawn as alternatives, but one request can make ca
 const SERIAL: &str = "These calls are drawn in parallel, but wait for another branch";
 const MERGED: &str = "These are drawn again with other steps, and share one operation";
 const UNCONSUMED: &str = "These messages to a broker are events that no service consumes";
-const RELAYED: &str = "Whoever causes these messages sends them in place of a store or a broker";
+const RELAYED: &str =
+    "The block that causes these messages sends them in place of a store or a broker";
 const STACKED: &str = "These calls repeat an earlier one, on top of the retries of their edge";
 const ONCE: &str = "These loops repeat nothing";
 const UNDECIDED: &str = "Conditions left out, because no call that can fail leads to them";
@@ -259,11 +260,12 @@ impl<'a> Builder<'a> {
         let is_bad = |branch: &Branch| branch.outcome() != Outcome::Success;
         let is_decided = |branch: &Branch| self.decisions.contains_key(&branch.id);
         let mut others = branches.iter().filter(|other| other.id != branch.id);
+        let mut with_calls = self.frames.iter().flat_map(|frame| &frame.path);
         if is_decided(branch) || branch.label == HAPPY_PATH {
             None
         } else if is_bad(branch) {
             Some(UNDECIDED)
-        } else if self.frames.iter().flat_map(|it| &it.path).any(|it| it.1.id == branch.id) {
+        } else if with_calls.any(|(_, own)| own.id == branch.id) {
             others.all(|other| !is_decided(other) && !is_bad(other)).then_some(UNDECIDED)
         } else {
             // Without steps, a branch is still the rest of a share, or the success beside errors.

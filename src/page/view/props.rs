@@ -100,7 +100,7 @@ pub struct NodeRefs {
 /// parts again.
 pub struct Senders {
     pub run: Callback<Command>,
-    /// Those of the two panes of a comparison, the left one first.
+    /// The callbacks of the two panes of a comparison, the left one first.
     runs: [Callback<Command>; 2],
 }
 

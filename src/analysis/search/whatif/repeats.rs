@@ -101,7 +101,7 @@ impl<'a> Repeats<'a> {
 }
 
 impl Counts {
-    /// Those of a scenario's run that is not continued.
+    /// The counts of a scenario's run that is not continued.
     pub fn at_end(scenario: &Scenario, sim: &dyn Sim) -> Counts {
         Counts::of(sim, final_results(scenario, sim))
     }

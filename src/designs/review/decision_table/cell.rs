@@ -171,7 +171,7 @@ impl Cell {
 }
 
 impl Outcome {
-    /// That of a cell's run under the seed with this index.
+    /// The outcome of a cell's run under the seed with this index.
     pub(super) fn of(scenario: &Scenario, index: usize) -> Result<Outcome, String> {
         let has_same_lead = |early: &Counts, end: &Counts| {
             (early.tally.kind, early.tally.size) == (end.tally.kind, end.tally.size)

@@ -148,11 +148,17 @@ impl<'a> Walker<'a, '_> {
             self.path.push((fragment, branch));
             self.walk(&branch.items);
             self.path.pop();
+            // A participant that only works in an error branch still handles the error.
+            let aside = branch
+                .aside
+                .as_ref()
+                .filter(|_| branch.items.is_empty() && branch.outcome() >= Outcome::Error);
+            let worker = aside.map(|it| self.state.current[it.from]);
             if is_choice {
                 ends.push(std::mem::replace(&mut self.state, before.clone()));
             }
             for (at, (frame, length)) in self.frames.iter_mut().zip(&lengths).enumerate() {
-                if frame.nodes.len() > *length {
+                if frame.nodes.len() > *length || worker == Some(at) {
                     let empty = || branches.iter().map(|_| Vec::new()).collect();
                     let part = parts.entry(at).or_insert_with(empty);
                     part[nth] = frame.nodes.split_off(*length);
@@ -317,6 +323,14 @@ impl<'a> Walker<'a, '_> {
             _ if has_called && wording::begins_with_status(text) => true,
             _ if is_dotted && is_open && is_awaited && distance == Some(0) => true,
             _ if has_word(text, "webhook callback") || wording::is_request(text) => false,
+            // Whatever its words, a solid arrow with a dotted answer is a call.
+            _ if !is_dotted
+                && self
+                    .next_of(to)
+                    .is_some_and(|it| it.is_dotted && (it.from, it.to) == (to, from)) =>
+            {
+                false
+            }
             _ if !is_dotted && distance > Some(0) && is_report => false,
             _ if is_worded || is_dotted && !is_async => {
                 distance.is_some() || has_called && is_dotted
@@ -347,7 +361,11 @@ impl<'a> Walker<'a, '_> {
             return;
         }
 
-        self.frames[own].nodes.push(Node::Response(message));
+        // A store responds only to its caller, which then passes that on.
+        let caller = self.frames[own]
+            .caller
+            .filter(|at| *at != waiting && self.graph.kind(from).is_passive());
+        self.frames[caller.unwrap_or(own)].nodes.push(Node::Response(message));
         // A response that skips a gateway stands for those on its way, unless they are drawn later.
         let way = [own].into_iter().chain(self.callers(own)).take_while(|at| *at != waiting);
         self.state.responded.extend(Vec::from_iter(way.take_while(|at| !self.will_respond(*at))));
@@ -437,7 +455,8 @@ impl<'a> Walker<'a, '_> {
         let events = &self.frames[self.state.current[*from]].events;
         let has_delivered = events.iter().any(|event| event.component == *to);
         if is_acknowledgement(text) {
-            return has_delivered || !self.is_dead(message);
+            let is_delivered = self.next_of(*to).is_some_and(|it| it.from == *to && it.to != *from);
+            return has_delivered || !self.is_dead(message) && !is_delivered;
         }
         let is_phrase = message.is_dotted
             && !message.is_async
@@ -548,8 +567,9 @@ impl<'a> Walker<'a, '_> {
         let operation = match self.graph.kind(to) {
             Kind::Store | Kind::Cache => {
                 let said = wording::writes(text);
-                // A read would have a response.
-                let writes = said.unwrap_or(self.next_of(to).is_none_or(|next| next.from != to));
+                // A read would have a response with data.
+                let is_bare = |next: &Message| next.from != to || wording::is_receipt(&next.text);
+                let writes = said.unwrap_or(self.next_of(to).is_none_or(is_bare));
                 let verb = if writes { "write" } else { "read" };
                 if said.is_none() && !is_sent {
                     why = format!("“{}” is a {verb}", one_line(text, 40));

@@ -74,6 +74,10 @@ struct Branch {
     items: Vec<Item>,
     /// The text that says that a call is retried before this branch is taken.
     retry: Option<String>,
+    /// What its siblings show it to be, whatever its words.
+    judged: Option<Outcome>,
+    /// A message of a participant to itself.
+    aside: Option<Message>,
 }
 
 #[derive(Default)]
@@ -123,7 +127,7 @@ pub fn read(diagram: &Diagram) -> Graph {
     let mut graph = sketch.finish();
     graph.is_too_large |= statements > MAX_ARROWS;
     if !graph.is_too_large {
-        participants::revise(&mut graph, &mut items);
+        participants::revise(&mut graph, &mut items, &working);
         let frames = calls::frames(&mut graph, &items);
         steps::add(&mut graph, &frames, &items, &attempts, &times);
         let titles = Vec::from_iter(working.into_iter().map(|at| graph.components[at].title()));
@@ -158,13 +162,17 @@ fn messages(items: &[Item]) -> Box<dyn Iterator<Item = &Message> + '_> {
 }
 
 impl Branch {
+    /// What its own responses say, in their order.
+    fn responses(&self) -> impl Iterator<Item = Outcome> {
+        let own = self.items.iter().filter_map(Item::message);
+        own.filter(|it| it.seems_response()).filter_map(Message::outcome)
+    }
+
     /// What its label says, or else its responses.
     fn outcome(&self) -> Outcome {
-        let responses =
-            self.items.iter().filter_map(Item::message).filter(|it| it.seems_response());
         // A condition such as `balance < price` is about data, even if its response is called an error.
-        let drawn = responses
-            .filter_map(Message::outcome)
+        let drawn = self
+            .responses()
             .reduce(|first, next| if first >= Outcome::Error { first } else { next })
             .map(|drawn| match drawn {
                 Outcome::Error if !self.label.is_empty() => Outcome::Rejection,
@@ -174,7 +182,7 @@ impl Branch {
         let is_made_up = wording::is_absence(&self.label)
             && messages(&self.items).any(|it| !it.seems_response())
             && messages(&self.items).last().and_then(Message::outcome) <= Some(Outcome::Success);
-        match outcome(&self.label).or(drawn) {
+        match self.judged.or(outcome(&self.label)).or(drawn) {
             Some(Outcome::Rejection) if is_made_up => Outcome::Success,
             outcome => outcome.unwrap_or(Outcome::Success),
         }
@@ -249,6 +257,10 @@ impl Reader {
         Some(())
     }
 
+    fn branch(&mut self) -> Option<&mut Branch> {
+        self.open.last_mut()?.branches.last_mut()
+    }
+
     fn items(&mut self) -> &mut Vec<Item> {
         let branch = self.open.last_mut().and_then(|fragment| fragment.branches.last_mut());
         branch.map_or(&mut self.items, |branch| &mut branch.items)
@@ -297,15 +309,7 @@ impl Reader {
     fn message(&mut self, number: usize, line: &str) -> Option<()> {
         let (from, arrow, to, text) = message(line)?;
         let (from, to) = (self.sketch.node(from), self.sketch.node(to));
-        if from == to {
-            self.working.insert(from);
-            let branch = self.open.last_mut().and_then(|fragment| fragment.branches.last_mut());
-            if let Some(branch) = branch.filter(|_| wording::asks_for_retry(text)) {
-                branch.retry = Some(plain(text));
-            }
-            return Some(());
-        }
-        self.items().push(Item::Message(Message {
+        let message = Message {
             line: number,
             from,
             to,
@@ -313,7 +317,15 @@ impl Reader {
             is_dotted: arrow.contains("--"),
             is_async: arrow.ends_with(')'),
             is_lost: arrow.ends_with('x'),
-        }));
+        };
+        self.working.extend((from == to).then_some(from));
+        if from != to {
+            self.items().push(Item::Message(message));
+        } else if let Some(branch) = self.branch() {
+            branch.retry =
+                wording::asks_for_retry(text).then(|| plain(text)).or(branch.retry.take());
+            branch.aside = Some(message);
+        }
         Some(())
     }
 }

@@ -1,7 +1,7 @@
 //! Puts the outcomes of a call into one choice, which follows the call, however they are drawn.
 
 use super::wording::{Outcome, asks_for_retry, is_exhaustion, is_repetition, is_retry};
-use super::wording::{likeness, outcome};
+use super::wording::{likeness, outcome, status};
 use super::{Branch, Fragment, Item, MAX_BRANCHES, Message, Operator, Reader, messages};
 use crate::mermaid::labels;
 use crate::words::has_word;
@@ -34,6 +34,7 @@ fn is_attempt(branch: &Branch) -> bool {
 impl Reader {
     /// Adds an `alt` or an `opt` to the open branch.
     pub(super) fn add_choice(&mut self, mut branches: Vec<Branch>) {
+        judge(&mut branches);
         let mut items = std::mem::take(self.items());
         if self.nest_fallback(&mut items, &mut branches).is_none() {
             join_earlier(&mut items, &mut branches);
@@ -47,18 +48,19 @@ impl Reader {
 
     /// Whether a loop in an error branch only tries the failed call again. The branch then notes its label.
     pub(super) fn retries_failed_call(&mut self, attempts: &Branch) -> bool {
-        let Some(branch) = self.open.last_mut().and_then(|open| open.branches.last_mut()) else {
-            return false;
+        let outer = self.open.iter().flat_map(|open| &open.branches).map(|it| &it.items);
+        let earlier = || outer.clone().chain([&self.items]).flat_map(|items| messages(items));
+        let is_again = |it: &Message| {
+            it.seems_response() || is_repetition(&it.text) || earlier().any(|call| call.repeats(it))
         };
-        let is_again = |it: &Message| it.seems_response() || is_repetition(&it.text);
         let is_retry = is_retry(&attempts.label)
-            && outcome(&branch.label) >= Some(Outcome::Error)
-            && messages(&branch.items).all(Message::seems_response)
             && attempts.items.iter().all(|item| item.message().is_some_and(is_again));
-        if is_retry {
-            branch.retry = Some(attempts.label.clone());
-        }
-        is_retry
+        let is_failure = |branch: &&mut Branch| {
+            outcome(&branch.label) >= Some(Outcome::Error)
+                && messages(&branch.items).all(Message::seems_response)
+        };
+        let failure = self.branch().filter(|branch| is_retry && is_failure(branch));
+        failure.map(|branch| branch.retry = Some(attempts.label.clone())).is_some()
     }
 
     /// Moves `SMS fails` into the preceding `push fails`, if that branch is the first to call SMS.
@@ -99,6 +101,32 @@ impl Reader {
         outer.retry = last.retry.take();
         items.append(&mut last.items);
         Some(())
+    }
+}
+
+/// Corrects the outcomes that the words of single branches suggest, by comparing the branches.
+fn judge(branches: &mut [Branch]) {
+    let has_outage = branches.iter().any(|it| it.outcome() == Outcome::Outage);
+    for branch in branches.iter_mut().filter(|it| has_outage && it.outcome() == Outcome::Error) {
+        // Beside the branch of an outage, one that ends with a 4xx status is not about the failure of a call.
+        let last = messages(&branch.items).filter_map(|it| status(&it.text)).last();
+        branch.judged = last.filter(|last| *last == Outcome::Rejection);
+    }
+    if let [first, _, ..] = branches
+        && outcome(&first.label).is_none()
+        && first.outcome() == Outcome::Outage
+        && first.first_message().is_some_and(Message::seems_response)
+    {
+        // A condition such as `at capacity` is tested before the calls that are drawn below it.
+        first.judged = Some(Outcome::Rejection);
+    }
+    // If all sound bad, the only one that ends well is the usual one.
+    let ends_well = |branch: &&mut Branch| branch.responses().last() == Some(Outcome::Success);
+    if branches.len() > 1
+        && branches.iter().all(|it| it.outcome() == Outcome::Rejection)
+        && let [usual] = &mut Vec::from_iter(branches.iter_mut().filter(ends_well))[..]
+    {
+        usual.judged = Some(Outcome::Success);
     }
 }
 

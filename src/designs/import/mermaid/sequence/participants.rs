@@ -11,7 +11,7 @@ use crate::names::{has_word_prefix, split};
 use crate::words::has_word;
 
 /// Corrects the kinds that names suggest, where the messages contradict them.
-pub fn revise(graph: &mut Graph, items: &mut Vec<Item>) {
+pub fn revise(graph: &mut Graph, items: &mut Vec<Item>, working: &BTreeSet<usize>) {
     // A flowchart shows monitoring and tools beside the system, but here they have their place in the order of calls.
     for end in messages(items).flat_map(|message| [message.from, message.to]) {
         if graph.kind(end) == Kind::Omitted {
@@ -21,6 +21,20 @@ pub fn revise(graph: &mut Graph, items: &mut Vec<Item>) {
     add_request(graph, items);
     for at in 0..graph.components.len() {
         find_queue(graph, items, at);
+        let inbound = Vec::from_iter(messages(items).filter(|it| it.to == at));
+        let mut callees =
+            messages(items).filter(|it| it.from == at && !it.is_dotted).map(|it| it.to);
+        let Component { guess, notes, .. } = &mut graph.components[at];
+        let is_sql = |it: &&Message| {
+            ["SELECT ", "INSERT ", "UPDATE "].iter().any(|verb| it.text.starts_with(verb))
+        };
+        if notes.iter().any(|note| note == NO_CLUE)
+            && inbound.iter().any(is_sql)
+            && callees.next().is_none()
+        {
+            *guess = Guess::new(Kind::Store, "it gets SQL statements");
+            notes.retain(|note| note != NO_CLUE);
+        }
     }
     if let Some(Message { from, text, .. }) = messages(items).next()
         && graph.kind(*from).is_passive()
@@ -50,8 +64,13 @@ pub fn revise(graph: &mut Graph, items: &mut Vec<Item>) {
                 let is_fed =
                     pairs.iter().any(|it| it.1 == from && graph.kind(it.0) == Kind::Broker);
                 let is_named = has_word(&graph.components[from].title(), "queue topic stream");
+                // A real broker has no work of its own, and gets only acknowledgements.
+                let is_reply = |it: &Message| {
+                    it.is_dotted && (it.from, it.to) == (to, from) && !is_acknowledgement(&it.text)
+                };
                 matches!(graph.kind(to), Kind::Store | Kind::Cache)
                     && (is_fed || is_vague && !is_named)
+                    || !is_stated && working.contains(&from) && messages(items).any(is_reply)
             }
             _ => false,
         };

@@ -8,7 +8,7 @@ use crate::names::{has_word_prefix, is_one_of, name, split};
 use crate::words::has_word;
 
 /// How a branch or a call ends.
-#[derive(Clone, Copy, PartialEq, PartialOrd)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Outcome {
     Success,
     /// The request itself is refused, as with a 4xx status.
@@ -19,21 +19,24 @@ pub enum Outcome {
 }
 
 const SUCCESSES: &str = "ok success successful successfully succeed succeeded valid found available accepted approved \
-                         authorized authenticated allowed healthy hit miss cached fallback stale degraded queued ack acknowledge";
+                         confirmed granted acquired authorized authenticated allowed healthy hit miss cached fallback stale degraded queued ack acknowledge";
 const OUTAGES: &str = "timeout timedout timesout down unavailable unreachable unresponsive unhealthy outage offline crash dberror \
                        crashes crashed noresponse noreply noanswer notrespond notresponding notreachable nothealthy databaseerror \
-                       deadlineexceeded connectionrefused connectionlost networkerror circuitopen breakeropen nack 5xx";
+                       deadlineexceeded connectionrefused connectionlost networkerror circuitopen breakeropen nack";
 const REJECTIONS: &str = "invalid unauthori unauthenti forbid denie deny reject declin refus insufficient expir duplicate \
-                          already conflict cancel missing wrong incorrect mismatch malformed throttl blocked exceed \
-                          outofstock soldout toomany ratelimited badrequest 4xx";
-const ERRORS: &str = "fail error exception unsuccess exhaust abort rollback compensat refund release revert undo \
-                      erro falh fallo falla echec erreur fehl ошибк сбой";
+                          already conflict cancel missing wrong incorrect mismatch malformed throttl blocked exceed exhaust \
+                          outofstock soldout toomany ratelimited badrequest";
+const ERRORS: &str =
+    "fail error exception unsuccess abort erro falh fallo falla echec erreur fehl ошибк сбой";
+/// What follows an error, unless it is the very thing that succeeds.
+const REVERSALS: &str = "rollback compensat revert undo";
 const FOREIGN_OUTAGES: &str = "超时 不可用 タイムアウト таймаут недоступ indisponi";
 const FOREIGN_ERRORS: &str = "失败 失敗 错误 异常 エラー 실패 오류";
 /// What fails because of the request, and not because of a call.
 const CHECKS: &str = "valid verif auth login credential password signature";
 /// What is unavailable because it is taken, and not because it is down.
-const GOODS: &str = "stock item seat room slot product ticket book fund driver";
+const GOODS: &str =
+    "stock item seat room slot product ticket book fund driver car vehicle table spot inventory";
 const TIMEOUTS: [&str; 5] = ["timeout", "timed out", "times out", "no response", "no reply"];
 const JOBS: &str = "job task message event stream";
 const NEGATIONS: &str = "no not non without before within t";
@@ -49,7 +52,7 @@ pub fn status(text: &str) -> Option<Outcome> {
         !is_comparison
             && !words.get(at + 1).is_some_and(|unit| has_word(unit, "ms item row record user"))
     });
-    numbers.find_map(|(_, word)| match word.parse::<u16>().ok()? {
+    numbers.find_map(|(_, word)| match word.replace("xx", "00").parse::<u16>().ok()? {
         200..=204 | 301..=304 => Some(Outcome::Success),
         408 | 500..=504 => Some(Outcome::Outage),
         400..=429 => Some(Outcome::Rejection),
@@ -57,23 +60,39 @@ pub fn status(text: &str) -> Option<Outcome> {
     })
 }
 
-/// What a condition says, if anything.
+/// What each alternative in a text says, as in `declined or timed out`.
+fn outcomes(text: &str) -> impl Iterator<Item = Option<Outcome>> {
+    let parts = text.split(['/', '|']).flat_map(|part| part.split(" or "));
+    // What is in brackets only explains, unless it is a status.
+    parts.map(|part| status(part).or_else(|| part.split('(').find_map(outcome_of_phrase)))
+}
+
+/// The gravest thing that a condition says, if anything. A name such as `invoice.payment_failed` is data.
 pub fn outcome(text: &str) -> Option<Outcome> {
+    let is_name = text.trim_end_matches('.').contains('.') && !text.contains(' ');
+    outcomes(text).max().flatten().filter(|_| !is_name)
+}
+
+fn outcome_of_phrase(text: &str) -> Option<Outcome> {
     let words = split(text);
     // Phrases are written as one word.
     let phrases = (1..=3).flat_map(|length| words.windows(length).map(<[String]>::concat));
     let phrases = Vec::from_iter(phrases).join(" ");
     let has_any = |parts: &str| parts.split(' ').any(|part| text.to_lowercase().contains(part));
     let is_negated = |is_meant: &dyn Fn(&str) -> bool| {
-        words.windows(2).any(|pair| is_one_of(&pair[0], NEGATIONS) && is_meant(&pair[1]))
+        words.windows(2).any(|pair| {
+            is_one_of(&pair[0], NEGATIONS) && is_meant(&pair[1])
+                || is_meant(&pair[0]) && pair[1] == "false"
+        })
     };
     let is_outage = |text: &str| has_word(text, OUTAGES);
     let is_rejection = |text: &str| has_word_prefix(text, REJECTIONS);
-    let is_error = |text: &str| has_word_prefix(text, ERRORS);
+    let is_error = |text: &str| {
+        has_word_prefix(text, ERRORS)
+            || has_word_prefix(text, REVERSALS) && !has_word(text, SUCCESSES)
+    };
 
-    if let Some(status) = status(text) {
-        Some(status)
-    } else if is_exhaustion(text) {
+    if is_exhaustion(text) {
         Some(Outcome::Error)
     } else if is_negated(&|word| is_outage(word) || is_rejection(word) || is_error(word)) {
         Some(Outcome::Success)
@@ -87,6 +106,7 @@ pub fn outcome(text: &str) -> Option<Outcome> {
         Some(Outcome::Error)
     } else if is_rejection(&phrases) && !has_word(text, "retries retry attempt")
         || is_negated(&|word| has_word(word, SUCCESSES) || has_word(word, "exist enough"))
+        || begins_with(text, "no") && has_word(text, "available found")
         || is_error(text) && has_word_prefix(text, CHECKS)
     {
         Some(Outcome::Rejection)
@@ -98,16 +118,20 @@ pub fn outcome(text: &str) -> Option<Outcome> {
     }
 }
 
-/// What a response says. One such as `success or failure` says nothing, and `released` is no error.
+/// What a response says. One such as `result or error` says nothing, and neither does `rollback done`.
 pub fn outcome_of_response(text: &str) -> Option<Outcome> {
-    let is_ack = begins_with(text, "ack acknowledge");
-    let outcome = if is_ack { Outcome::Success } else { outcome(text)? };
-    let is_either = has_word(text, "ok ack success succeeded approved valid")
-        && (text.contains(['/', '|']) || has_word(text, "or"));
-    let is_undone = outcome == Outcome::Error
-        && !has_word_prefix(text, "fail err exception abort")
-        && text.is_ascii();
-    (!is_either && !is_undone).then_some(outcome)
+    let said = Vec::from_iter(outcomes(text));
+    if begins_with(text, "ack acknowledge") {
+        return Some(Outcome::Success);
+    } else if begins_with_status(text) {
+        return status(text);
+    }
+    let gravest = said.iter().copied().max()??;
+    let is_either = said[0].is_none() || said.contains(&Some(Outcome::Success));
+    let is_undone = gravest == Outcome::Error
+        && has_word_prefix(text, REVERSALS)
+        && !has_word_prefix(text, ERRORS);
+    (gravest == Outcome::Success || !is_either && !is_undone).then_some(gravest)
 }
 
 /// Whether a condition says that something does not exist.
@@ -116,12 +140,14 @@ pub fn is_absence(text: &str) -> bool {
 }
 
 pub fn is_request(text: &str) -> bool {
-    text.split_once(" /").is_some_and(|(method, _)| is_one_of(method, "GET POST PUT PATCH DELETE"))
+    let (method, rest) = text.split_once(' ').unwrap_or_default();
+    is_one_of(method, "POST PUT PATCH") || is_one_of(method, "GET DELETE") && rest.starts_with('/')
 }
 
 /// Whether a call tells of a failure, or undoes an earlier step.
 pub fn undoes(text: &str) -> bool {
-    outcome(text) >= Some(Outcome::Error) || has_word_prefix(text, "cancel reject declin restor")
+    outcome(text) >= Some(Outcome::Error)
+        || has_word_prefix(text, "cancel reject declin restor refund release")
 }
 
 /// Whether a message is worded as a response.
@@ -212,9 +238,10 @@ pub fn is_consumption(text: &str) -> bool {
 /// Whether a message to a broker asks for events. One that says `deliver` hands an event over.
 pub fn is_fetch(text: &str) -> bool {
     let verb = essence(text).into_iter().next().unwrap_or_default();
-    // `GetPrice message` names an event, and `get pending orders` does not.
+    // `GetPrice message` and `ClaimPaid` name events, and `get pending orders` does not.
     let first = text.split([' ', '_', '(']).next().unwrap_or_default().to_lowercase();
-    is_consumption(text) && verb != "deliver"
+    let is_name = first.ends_with("event") || first.ends_with("ed");
+    is_consumption(text) && verb != "deliver" && !is_name
         || text.split('(').next().is_some_and(|name| is_one_of(name.trim(), "claim lease"))
         || is_one_of(&first, "get fetch read wait take pop") && !has_word(text, "request command")
 }
@@ -274,20 +301,30 @@ pub fn likeness(condition: &str, text: &str) -> usize {
     split(condition).into_iter().filter(is_telling).filter(is_shared).count()
 }
 
+/// Whether a response only confirms, as that to a write does.
+pub fn is_receipt(text: &str) -> bool {
+    has_word(
+        text,
+        "ok ack success successful done complete completed confirmed created saved stored",
+    )
+}
+
 /// Whether a message to a store or a cache writes, if it tells. A noun like `record` counts only before any verb.
 pub fn writes(text: &str) -> Option<bool> {
     const READS: &str = "read quer get fetch load download list search select look find check retriev verif validat";
-    const WRITES: &str = "insert update upsert delete del save write create mark set hset setex";
-    const STEMS: &str = "commit upsert remov invalidat incr decr deduct reserv rollback";
+    const WRITES: &str =
+        "insert update upsert delete del save write create mark set hset setex increment decrement";
+    const STEMS: &str =
+        "commit upsert remov invalidat incr decr deduct reserv rollback restor copy link";
     const VERBS: &str = "add cache log mark begin reset acquire release lock unlock \
                          expire evict revoke refresh register apply claim exec zincrby hincrby sadd";
-    let words = split(&text.to_lowercase().replace("for update", ""));
+    let words = split(&text.replace("for update", "").replace("FOR UPDATE", ""));
     let is_named = words.iter().any(|word| is_one_of(word, WRITES)).then_some(true);
     let verbs = split(text).into_iter().find_map(|word| {
         let writes = is_write(&word) || has_word_prefix(&word, STEMS) || has_word(&word, VERBS);
         (writes || has_word_prefix(&word, READS)).then_some(writes)
     });
     let has = |words: &str| words.split(' ').any(|it| text.to_lowercase().contains(it));
-    let assigns = || [" = ", "→", "->"].iter().any(|sign| text.contains(sign)).then_some(true);
+    let assigns = || ["=", "→", "->"].iter().any(|sign| text.contains(sign)).then_some(true);
     is_named.or(verbs).or_else(assigns).or_else(|| has("保存 写 更新 插入 删除 创建 登録 削除 сохран запис обнов guardar salvar speicher enregistr").then_some(true))
 }

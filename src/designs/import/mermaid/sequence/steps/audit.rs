@@ -261,15 +261,17 @@ impl<'a> Builder<'a> {
         let is_decided = |branch: &Branch| self.decisions.contains_key(&branch.id);
         let mut others = branches.iter().filter(|other| other.id != branch.id);
         let mut with_calls = self.frames.iter().flat_map(|frame| &frame.path);
+        // Without steps, a branch is still the rest of a share, or the success beside errors.
+        let is_rest = others.clone().any(|other| is_decided(other) && !is_bad(other));
         if is_decided(branch) || branch.label == HAPPY_PATH {
             None
         } else if is_bad(branch) {
-            Some(UNDECIDED)
+            let is_rest =
+                branch.outcome() == Outcome::Rejection && branch.items.is_empty() && is_rest;
+            (!is_rest).then_some(UNDECIDED)
         } else if with_calls.any(|(_, own)| own.id == branch.id) {
             others.all(|other| !is_decided(other) && !is_bad(other)).then_some(UNDECIDED)
         } else {
-            // Without steps, a branch is still the rest of a share, or the success beside errors.
-            let is_rest = others.clone().any(|other| is_decided(other) && !is_bad(other));
             let is_usual = branch.label.is_empty() || wording::outcome(&branch.label).is_some();
             let is_success = is_usual && branches.len() > 1 && others.all(is_decided);
             (!is_rest && !is_success).then_some(UNTESTED)

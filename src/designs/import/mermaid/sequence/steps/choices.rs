@@ -162,8 +162,13 @@ impl<'a> Builder<'a> {
         })
     }
 
-    /// The steps after a failure. Without a clear response, they make up for it if they call something and undo nothing.
-    pub(super) fn handler(&mut self, nodes: &'a [Node<'a>], scope: Scope<'a>) -> Vec<Step> {
+    /// The steps after a failure. Without a clear response, they make up for it if they do something and undo nothing.
+    pub(super) fn handler(
+        &mut self,
+        nodes: &'a [Node<'a>],
+        aside: Option<&Message>,
+        scope: Scope<'a>,
+    ) -> Vec<Step> {
         let own = response(nodes);
         let ends = own.is_some() || scope.is_last;
         let mut steps = self.steps(nodes, Scope { is_handler: true, is_last: ends, ..scope });
@@ -178,7 +183,10 @@ impl<'a> Builder<'a> {
             None if is_consumer => own.is_some_and(|it| wording::asks_for_retry(&it.text)),
             // Each branch reaches a response that is drawn after them all.
             None if own.is_none() && scope.response.is_some_and(is_plain) && is_final => false,
-            None => self.undoes(nodes) || steps.is_empty(),
+            None => {
+                self.undoes(nodes)
+                    || steps.is_empty() && aside.is_none_or(|it| wording::undoes(&it.text))
+            }
         };
         // A call that is tried again has its own outcome.
         let is_nested = matches!(nodes.last(), Some(Node::Fragment(..))) && own.is_none();
@@ -271,14 +279,6 @@ impl<'a> Builder<'a> {
         let lane = |branch: &'a Branch, nodes| Lane { branch, nodes, outcome: branch.outcome() };
         let pairs = fragment.branches.iter().zip(parts);
         let mut lanes = Vec::from_iter(pairs.map(|(branch, nodes)| lane(branch, nodes)));
-        // Beside the branch of an outage, one that ends with a 4xx status is not about the failure of a call.
-        let has_outage = lanes.iter().any(|lane| lane.outcome == Outcome::Outage);
-        for lane in lanes.iter_mut().filter(|lane| has_outage && lane.outcome == Outcome::Error) {
-            let statuses = messages(&lane.branch.items).filter_map(|it| wording::status(&it.text));
-            if statuses.last() == Some(Outcome::Rejection) {
-                lane.outcome = Outcome::Rejection;
-            }
-        }
         let is_critical = fragment.operator == Operator::Critical;
         if is_critical {
             lanes[0].outcome = Outcome::Success;
@@ -360,7 +360,7 @@ impl<'a> Builder<'a> {
             let place = cited.map_or(self.graph.title(callee), |it| self.cite(it));
             let mut lists = Vec::new();
             for lane in &lanes {
-                let mut handler = self.handler(lane.nodes, scope);
+                let mut handler = self.handler(lane.nodes, lane.branch.aside.as_ref(), scope);
                 if fragment.operator == Operator::Break && !exits(&handler) {
                     handler.push(Act::Return.into());
                 }
@@ -370,7 +370,8 @@ impl<'a> Builder<'a> {
                     self.set_timeout(scope.frame, callee, &lane.branch.label);
                 }
                 self.decide(lane, scope, &handler);
-                if let Some(text) = &lane.branch.retry {
+                let label = Some(&lane.branch.label).filter(|it| wording::asks_for_retry(it));
+                if let Some(text) = lane.branch.retry.as_ref().or(label) {
                     self.set_retries(scope, call.target, text);
                 }
                 lists.push(handler);

@@ -276,7 +276,7 @@ impl<'a> Builder<'a> {
                 if let Some(text) = retries.find(|text| labels::retries(text).is_some()) {
                     self.set_retries(scope, targets_of(&steps[steps.len() - 1..])[0], text);
                 }
-                let handler = self.handler(&nodes[at..], scope);
+                let handler = self.handler(&nodes[at..], None, scope);
                 self.note(HANDLED, self.cite(sign));
                 let why = format!("{} means that this fails", quoted(&sign.text));
                 return catch(steps, steps.len() - 1, handler, &why, scope.is_last);
@@ -425,7 +425,9 @@ impl<'a> Builder<'a> {
         let stated = labels::count(label).map(|(count, _)| count).filter(|count| *count > 0);
         if wording::is_retry(label) {
             let body = self.steps(nodes, scope);
-            if let Some(first) = targets_of(&body).first() {
+            let is_tried = |step: &Step| matches!(step.act, Act::Try { .. });
+            let tried = body.iter().position(is_tried).unwrap_or(0);
+            if let Some(first) = targets_of(&body[tried..]).first() {
                 self.set_retries(scope, *first, label);
             }
             return steps.extend(body);
@@ -449,7 +451,15 @@ impl<'a> Builder<'a> {
     fn parallel(&mut self, steps: &mut Vec<Step>, lanes: &'a [Vec<Node<'a>>], scope: Scope<'a>) {
         let mut fork = Step::from(Act::Call(Vec::new()));
         let mut rest = Vec::new();
-        for lane in lanes {
+        // In a single branch, the calls to different participants are what runs in parallel.
+        let callee = |node: &Node| match node {
+            Node::Call { frame, .. } => Some(self.frames[*frame].component),
+            _ => None,
+        };
+        let is_same = |a: &Node, b: &Node| {
+            lanes.len() > 1 || callee(a).zip(callee(b)).is_none_or(|(a, b)| a == b)
+        };
+        for lane in Vec::from_iter(lanes.iter().flat_map(|lane| lane.chunk_by(is_same))) {
             let mut own = self.steps(lane, Scope { is_last: false, ..scope });
             if let Act::Call(calls) = &mut fork.act
                 && let [Step { act: Act::Call(first), share: Ppm::ONE, times: 1, .. }, ..] = &*own

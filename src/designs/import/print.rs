@@ -38,8 +38,15 @@ pub fn statements(
         }
         component.operations.iter().map(|it| names.choose(&[&it.name, "handle"])).collect()
     });
-    let mut printer =
-        Printer { graph, operations: names.collect(), lines: comments, reasons: Vec::new() };
+    let mut steps = graph.components.iter().flat_map(Component::steps);
+    let has_value = steps.any(|step| matches!(step.act, Act::Assign(_)));
+    let mut printer = Printer {
+        graph,
+        has_value,
+        operations: names.collect(),
+        lines: comments,
+        reasons: Vec::new(),
+    };
     printer.design(plan);
     checked(&printer.lines).map(|lines| with_cited_values(&lines))
 }
@@ -72,6 +79,8 @@ pub fn scenario(graph: &Graph, plan: &Plan, lines: &[String]) -> Result<String, 
 
 struct Printer<'a> {
     graph: &'a Graph,
+    /// Whether requests have a value, which an event passes on only if it says so.
+    has_value: bool,
     /// The names of each component's operations.
     operations: Vec<Vec<String>>,
     lines: Vec<String>,
@@ -283,8 +292,11 @@ impl Printer<'_> {
     fn step(&mut self, mut depth: usize, step: &Step) {
         self.reasons.push(guessed(&step.why));
         let is_compound = step.times > 1 || step.is_optional || !step.bodies().is_empty();
-        let condition =
-            if step.share == Ppm::ONE { String::new() } else { format!("if {}", step.share) };
+        let condition = match step.case {
+            Some(value) => format!("if value = {value}"),
+            None if step.share == Ppm::ONE => String::new(),
+            None => format!("if {}", step.share),
+        };
         let heads = [
             (is_compound && !condition.is_empty()).then(|| format!("{condition}:")),
             (step.times > 1).then(|| format!("repeat {}:", step.times.min(limits::REPETITIONS))),
@@ -297,6 +309,7 @@ impl Printer<'_> {
 
         let code = match &step.act {
             Act::Work(delay) => format!("work {delay}"),
+            Act::Assign(value) => format!("value = {value}"),
             Act::Return => "return".into(),
             Act::Reject => "reject".into(),
             Act::Fail => "fail".into(),
@@ -343,6 +356,9 @@ impl Printer<'_> {
                 return format!("write {name}");
             }
             Kind::Store | Kind::Cache => format!("read {name}"),
+            Kind::Broker if self.has_value => {
+                format!("publish {} with value", self.qualified(target))
+            }
             Kind::Broker => format!("publish {}", self.qualified(target)),
             // A consumer is reached through its event.
             _ => match self.graph[target].event {

@@ -255,7 +255,7 @@ impl Costs {
         let mut calls: &mut [Call] = &mut [];
         match &mut step.act {
             Act::Work(delay) => (cost.typical, cost.longest) = times(*delay),
-            Act::Return | Act::Reject => {}
+            Act::Assign(_) | Act::Return | Act::Reject => {}
             Act::Fail => cost.failing = WHOLE,
             Act::Call(all) => calls = all,
             Act::Send(call) => calls = std::slice::from_mut(call),

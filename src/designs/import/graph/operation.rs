@@ -30,6 +30,8 @@ pub struct Step {
     pub act: Act,
     /// The share of requests for which it happens.
     pub share: Ppm,
+    /// The value that the requests of that share have, if chance does not pick them.
+    pub case: Option<usize>,
     /// How often it happens in a row.
     pub times: u16,
     /// Whether the operation continues if it fails.
@@ -57,6 +59,8 @@ pub enum Act {
         handler: Vec<Step>,
         on_success: Vec<Step>,
     },
+    /// Sets the value that calls and events pass on.
+    Assign(usize),
     Return,
     Reject,
     Fail,
@@ -90,6 +94,7 @@ impl From<Act> for Step {
         Step {
             act,
             share: Ppm::ONE,
+            case: None,
             times: 1,
             is_optional: false,
             is_run_out: false,

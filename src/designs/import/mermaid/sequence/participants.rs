@@ -7,8 +7,8 @@ use super::{Item, Message, messages};
 use crate::gather::Gather;
 use crate::graph::{Component, Graph};
 use crate::kind::{Guess, Kind, NO_CLUE};
-use crate::names::{has_word_prefix, split};
-use crate::words::has_word;
+use crate::names::{has_word_prefix, is_one_of, split};
+use crate::words::{self, has_word};
 
 /// Corrects the kinds that names suggest, where the messages contradict them.
 pub fn revise(graph: &mut Graph, items: &mut Vec<Item>, working: &BTreeSet<usize>) {
@@ -21,20 +21,7 @@ pub fn revise(graph: &mut Graph, items: &mut Vec<Item>, working: &BTreeSet<usize
     add_request(graph, items);
     for at in 0..graph.components.len() {
         find_queue(graph, items, at);
-        let inbound = Vec::from_iter(messages(items).filter(|it| it.to == at));
-        let mut callees =
-            messages(items).filter(|it| it.from == at && !it.is_dotted).map(|it| it.to);
-        let Component { guess, notes, .. } = &mut graph.components[at];
-        let is_sql = |it: &&Message| {
-            ["SELECT ", "INSERT ", "UPDATE "].iter().any(|verb| it.text.starts_with(verb))
-        };
-        if notes.iter().any(|note| note == NO_CLUE)
-            && inbound.iter().any(is_sql)
-            && callees.next().is_none()
-        {
-            *guess = Guess::new(Kind::Store, "it gets SQL statements");
-            notes.retain(|note| note != NO_CLUE);
-        }
+        guess_by_role(graph, items, at);
     }
     if let Some(Message { from, text, .. }) = messages(items).next()
         && graph.kind(*from).is_passive()
@@ -94,6 +81,36 @@ pub fn revise(graph: &mut Graph, items: &mut Vec<Item>, working: &BTreeSet<usize
                 Guess::new(kind, format!("{} calls it", graph.components[from].title()));
         }
     }
+}
+
+/// Decides the kind of a participant whose name says nothing, or whose id contradicts its name.
+fn guess_by_role(graph: &mut Graph, items: &[Item], at: usize) {
+    let own = Vec::from_iter(messages(items).filter(|it| it.from == at || it.to == at));
+    let peers: BTreeSet<usize> = own.iter().flat_map(|it| [it.from, it.to]).gather();
+    let is_sql =
+        |text: &str| text.split_once(' ').is_some_and(|it| is_one_of(it.0, "SELECT INSERT UPDATE"));
+    let named = words::guess(&graph.title(at)).map(|guess| guess.kind);
+    let is_first =
+        messages(items).next().is_some_and(|it| it.from == at && graph.kind(it.to).is_service());
+    let Component { guess, notes, .. } = &mut graph.components[at];
+    *guess = if guess.is_stated
+        || guess.kind != Kind::Service
+        || named.is_some_and(|it| it != Kind::Load)
+    {
+        return;
+    } else if own.is_empty() {
+        // A service would get a load of its own.
+        Guess::new(Kind::External, "it has no message")
+    } else if is_first && (peers.len() == 2 || named.is_some()) {
+        Guess::new(Kind::Load, "it sends the first request")
+    } else if own.iter().any(|it| is_sql(&it.text))
+        && own.iter().all(|it| it.to == at || it.is_dotted)
+    {
+        Guess::new(Kind::Store, "it gets SQL statements")
+    } else {
+        return;
+    };
+    notes.retain(|note| note != NO_CLUE);
 }
 
 /// A diagram may begin inside a service, and show its client only with the response.

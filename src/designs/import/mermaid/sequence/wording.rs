@@ -62,7 +62,10 @@ pub fn status(text: &str) -> Option<Outcome> {
 
 /// What each alternative in a text says, as in `declined or timed out`.
 fn outcomes(text: &str) -> impl Iterator<Item = Option<Outcome>> {
-    let parts = text.split(['/', '|']).flat_map(|part| part.split(" or "));
+    let parts = text
+        .split(['/', '|'])
+        .flat_map(|part| part.split(" or "))
+        .flat_map(|part| part.split("(or "));
     // What is in brackets only explains, unless it is a status.
     parts.map(|part| status(part).or_else(|| part.split('(').find_map(outcome_of_phrase)))
 }
@@ -155,7 +158,7 @@ pub fn is_response(text: &str) -> bool {
     !is_request(text)
         && (has_word(text, "response respond return result reply ack ok success")
             || begins_with(text, "error timeout nack")
-            || status(text).is_some())
+            || begins_with_status(text))
 }
 
 /// Whether a message to a broker is a consumer's response, and no event.

@@ -105,7 +105,7 @@ impl<'a> Builder<'a> {
             let mut next = if step.share == Ppm::ONE { Past::new() } else { past.clone() };
             let called = step.own_calls().iter().filter_map(|call| call.frame);
             match &step.act {
-                Act::Work(_) => next = past,
+                Act::Work(_) | Act::Assign(_) => next = past,
                 // The call of a participant's own work starts no frame.
                 Act::Call(calls) if calls.iter().all(|call| call.frame.is_none()) => next = past,
                 Act::Return => ends.returned.extend(past),
@@ -177,7 +177,7 @@ impl<'a> Builder<'a> {
         for &other in past.iter().rev().take(LOOKAHEAD) {
             let Frame { caller, is_awaited, .. } = frames[other];
             match fork(&frames[other.min(at)].path, &frames[other.max(at)].path) {
-                Some((Operator::Choice, a, b)) => {
+                Some((Operator::Choice, a, b)) if !self.is_shared(a) => {
                     self.note(BOTH, format!("{} and {}", quoted(&a.label), quoted(&b.label)))
                 }
                 Some((Operator::Parallel, ..)) if is_awaited => self.note_call(SERIAL, at),
@@ -266,8 +266,10 @@ impl<'a> Builder<'a> {
         if is_decided(branch) || branch.label == HAPPY_PATH {
             None
         } else if is_bad(branch) {
-            let is_rest =
-                branch.outcome() == Outcome::Rejection && branch.items.is_empty() && is_rest;
+            let is_rest = branch.outcome() == Outcome::Rejection
+                && branch.items.is_empty()
+                && branch.retry.is_none()
+                && is_rest;
             (!is_rest).then_some(UNDECIDED)
         } else if with_calls.any(|(_, own)| own.id == branch.id) {
             others.all(|other| !is_decided(other) && !is_bad(other)).then_some(UNDECIDED)

@@ -29,6 +29,7 @@ use crate::words::has_word;
 const EXCEPTIONS: u32 = 5;
 const BY_FAILURE: &str = "These branches follow any error of one call";
 const BY_CHANCE: &str = "These branches are taken by chance, by each participant on its own";
+const BY_VALUE: &str = "Each request takes one of these branches by chance, in all participants";
 const SHARED: &str =
     "A design does not tell these failures of one call apart, and takes one by chance";
 const SKIPPED: &str = "These calls are drawn before an error branch, but its error skips them";
@@ -334,6 +335,7 @@ impl<'a> Builder<'a> {
         match &branches[..] {
             // Its own choices may be about the calls before this one.
             [Alternative { inline: Some(nodes), .. }] => self.extend(steps, nodes, scope),
+            _ if self.is_shared(&fragment.branches[0]) => steps.extend(cases(branches)),
             _ => steps.extend(choose(branches)),
         }
 
@@ -462,7 +464,8 @@ impl<'a> Builder<'a> {
                 branch.steps.extend(exit.filter(|_| !exits(&branch.steps)).map(Step::from));
                 if !branch.steps.is_empty() {
                     let title = self.graph.components[scope.frame.component].title();
-                    self.note(BY_CHANCE, format!("{} in {title}", branch.label));
+                    let head = if self.is_shared(lane.branch) { BY_VALUE } else { BY_CHANCE };
+                    self.note(head, format!("{} in {title}", branch.label));
                     self.decide(lane, scope, &branch.steps);
                 }
             }
@@ -491,6 +494,13 @@ impl Alternative<'_> {
         step.explain(&format!("how often {} applies", self.label));
         step
     }
+}
+
+/// A step for each alternative of a shared choice.
+fn cases(branches: Vec<Alternative>) -> impl Iterator<Item = Step> {
+    let share = Ppm(Ppm::ONE.0 / branches.len() as u32);
+    let used = branches.into_iter().enumerate().filter(|(_, branch)| !branch.steps.is_empty());
+    used.map(move |(nth, branch)| Step { share, case: Some(nth), ..Step::group(branch.steps) })
 }
 
 /// The step that takes exactly one of some alternatives, unless all are empty.

@@ -5,6 +5,7 @@
 
 mod audit;
 mod choices;
+mod sharing;
 
 use std::collections::BTreeMap;
 
@@ -24,6 +25,7 @@ use crate::mermaid::labels;
 use crate::names::one_line;
 use crate::words::has_word;
 use choices::{Decision, can_run_out, catch, mute_caught_rejections};
+use sharing::SharedChoice;
 
 /// How often a loop runs, unless the diagram says so.
 const TIMES: u16 = 3;
@@ -57,6 +59,7 @@ struct Builder<'a> {
     targets: Vec<Option<Target>>,
     /// The operations for each receiver and message.
     known: BTreeMap<(usize, Vec<String>), Vec<Target>>,
+    shared: Option<SharedChoice<'a>>,
     /// By the ids of the branches and loops.
     decisions: BTreeMap<usize, Decision>,
     /// The steps of each frame before those of one operation are merged, until the audit has followed them.
@@ -80,6 +83,7 @@ pub fn add<'a>(
         frames,
         targets: frames.iter().map(|frame| frame.operation).collect(),
         known: BTreeMap::new(),
+        shared: SharedChoice::find(frames),
         decisions: BTreeMap::new(),
         drafts: vec![Some(Vec::new()); frames.len()],
         retried: Vec::new(),
@@ -179,6 +183,9 @@ impl<'a> Builder<'a> {
             nodes = &lanes[0];
         }
         let mut steps = Vec::from_iter(work(kind));
+        steps.extend(
+            self.shared.filter(|it| it.root == at).into_iter().flat_map(SharedChoice::draw),
+        );
         let scope =
             Scope { frame, is_last: true, is_handler: false, response: None, times: 1, depth: 0 };
         self.extend(&mut steps, nodes, scope);
@@ -201,6 +208,10 @@ impl<'a> Builder<'a> {
         if frame.events.is_empty() {
             self.targets[at] = Some(self.operation(frame, steps, is_entry));
         }
+    }
+
+    fn is_shared(&self, branch: &Branch) -> bool {
+        self.shared.is_some_and(|it| it.fragment.branches.iter().any(|own| own.id == branch.id))
     }
 
     /// The block that takes the steps of a frame. A load cannot be called, and an operation ends with its response.

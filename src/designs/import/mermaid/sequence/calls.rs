@@ -238,7 +238,7 @@ impl<'a> Walker<'a, '_> {
             }
         } else if receiver == Kind::Broker && self.ends_delivery(message) {
             self.frames[self.state.current[from]].nodes.push(Node::Response(message));
-        } else if receiver != Kind::Broker || !sender.is_service() || !wording::is_fetch(text) {
+        } else if receiver != Kind::Broker || !sender.is_service() || !self.is_poll(message) {
             self.call(message, self.state.current[from]);
         } else if self.next_of(from).is_some_and(|next| next.from == to) {
             // A poll and its response are one delivery.
@@ -249,6 +249,18 @@ impl<'a> Walker<'a, '_> {
         } else {
             self.graph.connect(arrow(Meaning::Consumes));
         }
+    }
+
+    /// Whether a message to a broker asks for events: by its words, or as the first of an idle service that then gets one.
+    fn is_poll(&self, Message { from, to, text, .. }: &Message) -> bool {
+        let is_idle = self.state.current[*from] == *from && self.frames[*from].nodes.is_empty();
+        let is_answered =
+            self.next_of(*from).is_some_and(|it| it.from == *to && !wording::is_receipt(&it.text));
+        wording::is_fetch(text)
+            || is_idle
+                && is_answered
+                && self.state.published.contains_key(to)
+                && !wording::is_publication(text)
     }
 
     /// Whether a message passes on the latest call of its sender, and is no response to an earlier one.
@@ -319,7 +331,10 @@ impl<'a> Walker<'a, '_> {
                 distance == Some(0) && is_open && is_receipt && !is_delivery
             }
             Kind::Store | Kind::Cache => has_called || is_dotted && distance.is_some(),
-            _ if self.graph.kind(to) == Kind::Load => !self.notifies(own, to),
+            _ if self.graph.kind(to) == Kind::Load => {
+                !self.notifies(own, to)
+                    || distance.is_some() && is_open && wording::begins_with_status(text)
+            }
             _ if has_called && wording::begins_with_status(text) => true,
             _ if is_dotted && is_open && is_awaited && distance == Some(0) => true,
             _ if has_word(text, "webhook callback") || wording::is_request(text) => false,

@@ -74,6 +74,8 @@ struct Branch {
     items: Vec<Item>,
     /// The text that says that a call is retried before this branch is taken.
     retry: Option<String>,
+    /// The participant that says so itself.
+    retrier: Option<usize>,
     /// What its siblings show it to be, whatever its words.
     judged: Option<Outcome>,
     /// A message of a participant to itself.
@@ -322,8 +324,9 @@ impl Reader {
         if from != to {
             self.items().push(Item::Message(message));
         } else if let Some(branch) = self.branch() {
-            branch.retry =
-                wording::asks_for_retry(text).then(|| plain(text)).or(branch.retry.take());
+            if wording::asks_for_retry(text) {
+                (branch.retry, branch.retrier) = (Some(plain(text)), Some(from));
+            }
             branch.aside = Some(message);
         }
         Some(())
@@ -344,8 +347,8 @@ fn box_title(text: &str) -> Option<&str> {
 
 /// The sender, the arrow, the receiver and the text of `A->>+B: text`.
 fn message(line: &str) -> Option<(&str, &str, &str, &str)> {
-    const ARROWS: [&str; 10] =
-        ["<<-->>", "<<->>", "-->>", "->>", "-->", "->", "--)", "-)", "--x", "-x"];
+    const ARROWS: [&str; 11] =
+        ["<<-->>", "<<->>", "-->>", "->>", "->)", "-->", "->", "--)", "-)", "--x", "-x"];
     let (head, text) = line.split_once(':').unwrap_or((line, ""));
     let (arrow, (from, to)) = ARROWS.iter().find_map(|it| Some((*it, head.split_once(it)?)))?;
     let from = from.trim().trim_end_matches("()").trim_matches('"');

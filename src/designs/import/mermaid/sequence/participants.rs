@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::wording::{self, is_acknowledgement, is_consumption, is_publication};
 use super::{Item, Message, messages};
+use crate::complete::is_dead_letter;
 use crate::gather::Gather;
 use crate::graph::{Component, Graph};
 use crate::kind::{Guess, Kind, NO_CLUE};
@@ -90,18 +91,21 @@ fn guess_by_role(graph: &mut Graph, items: &[Item], at: usize) {
     let is_sql =
         |text: &str| text.split_once(' ').is_some_and(|it| is_one_of(it.0, "SELECT INSERT UPDATE"));
     let named = words::guess(&graph.title(at)).map(|guess| guess.kind);
+    let is_called = own.iter().any(|it| it.to == at && it.from != at && !it.seems_response());
+    let is_dead = is_dead_letter(&graph.title(at));
     let is_first =
         messages(items).next().is_some_and(|it| it.from == at && graph.kind(it.to).is_service());
     let Component { guess, notes, .. } = &mut graph.components[at];
-    *guess = if guess.is_stated
-        || guess.kind != Kind::Service
-        || named.is_some_and(|it| it != Kind::Load)
-    {
+    *guess = if guess.is_stated || !guess.kind.is_service() {
         return;
     } else if own.is_empty() {
         // A service would get a load of its own.
         Guess::new(Kind::External, "it has no message")
-    } else if is_first && (peers.len() == 2 || named.is_some()) {
+    } else if guess.kind != Kind::Service || named.is_some_and(|it| it != Kind::Load) {
+        return;
+    } else if is_dead {
+        Guess::new(Kind::Broker, "it holds dead letters")
+    } else if is_first && (named.is_some() || peers.len() == 2 && !is_called) {
         Guess::new(Kind::Load, "it sends the first request")
     } else if own.iter().any(|it| is_sql(&it.text))
         && own.iter().all(|it| it.to == at || it.is_dotted)
@@ -176,7 +180,9 @@ fn find_queue(graph: &mut Graph, items: &mut [Item], at: usize) {
 
 /// Whether a message to a cache is about a value, and not about its queue.
 fn is_value(text: &str) -> bool {
-    !(is_publication(text) || is_consumption(text) || has_word(text, "ack acknowledge nack xack"))
+    let is_receipt =
+        has_word(text, "ack acknowledge nack xack") || wording::begins_with(text, "mark move");
+    !(is_publication(text) || is_consumption(text) || is_receipt)
 }
 
 /// Lets a cache get the messages to a broker that are about values, and respond to the `asker` of the latest.

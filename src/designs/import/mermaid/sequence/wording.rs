@@ -19,7 +19,7 @@ pub enum Outcome {
 }
 
 const SUCCESSES: &str = "ok success successful successfully succeed succeeded valid found available accepted approved \
-                         confirmed granted acquired authorized authenticated allowed healthy hit miss cached fallback stale degraded queued ack acknowledge";
+                         confirmed granted acquired replay existing authorized authenticated allowed healthy hit miss cached fallback stale degraded queued ack acknowledge";
 const OUTAGES: &str = "timeout timedout timesout down unavailable unreachable unresponsive unhealthy outage offline crash dberror \
                        crashes crashed noresponse noreply noanswer notrespond notresponding notreachable nothealthy databaseerror \
                        deadlineexceeded connectionrefused connectionlost networkerror circuitopen breakeropen nack";
@@ -314,12 +314,11 @@ pub fn is_receipt(text: &str) -> bool {
 
 /// Whether a message to a store or a cache writes, if it tells. A noun like `record` counts only before any verb.
 pub fn writes(text: &str) -> Option<bool> {
-    const READS: &str = "read quer get fetch load download list search select look find check retriev verif validat";
-    const WRITES: &str =
-        "insert update upsert delete del save write create mark set hset setex increment decrement";
+    const READS: &str = "read quer get fetch load download list search select look find check recheck poll retriev verif validat";
+    const WRITES: &str = "insert update upsert delete del save write create mark set hset setex setnx hsetnx increment decrement";
     const STEMS: &str =
         "commit upsert remov invalidat incr decr deduct reserv rollback restor copy link";
-    const VERBS: &str = "add cache log mark begin reset acquire release lock unlock \
+    const VERBS: &str = "add assign cache log mark begin reset acquire release lock unlock \
                          expire evict revoke refresh register apply claim exec zincrby hincrby sadd";
     let words = split(&text.replace("for update", "").replace("FOR UPDATE", ""));
     let is_named = words.iter().any(|word| is_one_of(word, WRITES)).then_some(true);

@@ -367,13 +367,19 @@ impl<'a> Builder<'a> {
                     handler.push(Act::Return.into());
                 }
                 self.note(BY_FAILURE, format!("{} after {place}", quoted(&lane.branch.label)));
-                // Callers can have a part of the branch too, but its timeout is not theirs.
-                if !self.decisions.contains_key(&lane.branch.id) {
+                // Callers can have a part of the branch too, but its timeout and its retries are not theirs.
+                let is_first = !self.decisions.contains_key(&lane.branch.id);
+                if is_first {
                     self.set_timeout(scope.frame, callee, &lane.branch.label);
                 }
                 self.decide(lane, scope, &handler);
+                let mut callers =
+                    std::iter::successors(scope.frame.caller, |at| self.frames[*at].caller);
+                let is_retrier = |frame: &Frame| lane.branch.retrier == Some(frame.component);
+                let retries = is_retrier(scope.frame)
+                    || is_first && !callers.any(|at| is_retrier(&self.frames[at]));
                 let label = Some(&lane.branch.label).filter(|it| wording::asks_for_retry(it));
-                if let Some(text) = lane.branch.retry.as_ref().or(label) {
+                if let Some(text) = lane.branch.retry.as_ref().or(label).filter(|_| retries) {
                     self.set_retries(scope, call.target, text);
                 }
                 lists.push(handler);

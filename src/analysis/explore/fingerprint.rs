@@ -14,7 +14,7 @@ use std::hash::{Hash, Hasher};
 
 /// The fingerprint of a state. It is never 0, which marks an empty slot in tables.
 pub fn fingerprint(state: &impl Hash) -> u64 {
-    let mut hasher = Fingerprinter::default();
+    let mut hasher = Fingerprinter(0x51_7c_c1_b7_27_22_0a_95);
     state.hash(&mut hasher);
     hasher.finish().max(1)
 }
@@ -32,14 +32,7 @@ pub fn odds(states: u64) -> u64 {
 /// that differ in one word always have different fingerprints. The digest of a run is computed in
 /// the same way without the shift, because it compares only a few runs instead of millions of
 /// states.
-#[derive(Clone, Copy, Debug)]
-pub struct Fingerprinter(u64);
-
-impl Default for Fingerprinter {
-    fn default() -> Fingerprinter {
-        Fingerprinter(0x51_7c_c1_b7_27_22_0a_95)
-    }
-}
+struct Fingerprinter(u64);
 
 impl Fingerprinter {
     #[inline]
@@ -56,44 +49,7 @@ impl Hasher for Fingerprinter {
         z ^ (z >> 32)
     }
 
-    #[inline]
-    fn write(&mut self, bytes: &[u8]) {
-        for chunk in bytes.chunks(8) {
-            let mut word = [0; 8];
-            word[..chunk.len()].copy_from_slice(chunk);
-            self.word(u64::from_le_bytes(word));
-        }
-    }
-
-    #[inline]
-    fn write_u8(&mut self, n: u8) {
-        self.word(u64::from(n));
-    }
-
-    #[inline]
-    fn write_u16(&mut self, n: u16) {
-        self.word(u64::from(n));
-    }
-
-    #[inline]
-    fn write_u32(&mut self, n: u32) {
-        self.word(u64::from(n));
-    }
-
-    #[inline]
-    fn write_u64(&mut self, n: u64) {
-        self.word(n);
-    }
-
-    #[inline]
-    fn write_usize(&mut self, n: usize) {
-        self.word(n as u64);
-    }
-
-    #[inline]
-    fn write_isize(&mut self, n: isize) {
-        self.word(n as i64 as u64);
-    }
+    kernel::write_as_words!(#[inline]);
 }
 
 #[cfg(test)]

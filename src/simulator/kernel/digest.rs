@@ -24,43 +24,59 @@ impl Digest {
     }
 }
 
+/// The `write` methods of a [`Hasher`] that has a method `word`, each with the given attribute. Integers are widened
+/// to 64 bits, so that the hash does not depend on the platform.
+#[macro_export]
+macro_rules! write_as_words {
+    ($(#[$attribute:meta])?) => {
+        $(#[$attribute])?
+        fn write(&mut self, bytes: &[u8]) {
+            for chunk in bytes.chunks(8) {
+                let mut word = [0; 8];
+                word[..chunk.len()].copy_from_slice(chunk);
+                self.word(u64::from_le_bytes(word));
+            }
+        }
+
+        $(#[$attribute])?
+        fn write_u8(&mut self, n: u8) {
+            self.word(u64::from(n));
+        }
+
+        $(#[$attribute])?
+        fn write_u16(&mut self, n: u16) {
+            self.word(u64::from(n));
+        }
+
+        $(#[$attribute])?
+        fn write_u32(&mut self, n: u32) {
+            self.word(u64::from(n));
+        }
+
+        $(#[$attribute])?
+        fn write_u64(&mut self, n: u64) {
+            self.word(n);
+        }
+
+        $(#[$attribute])?
+        fn write_usize(&mut self, n: usize) {
+            self.word(n as u64);
+        }
+
+        $(#[$attribute])?
+        fn write_isize(&mut self, n: isize) {
+            self.word(n as i64 as u64);
+        }
+    };
+}
+
 impl Hasher for Digest {
     fn finish(&self) -> u64 {
         let z = (self.0 ^ (self.0 >> 32)).wrapping_mul(0xd6e8_feb8_6659_fd93);
         z ^ (z >> 32)
     }
 
-    fn write(&mut self, bytes: &[u8]) {
-        for chunk in bytes.chunks(8) {
-            let mut word = [0; 8];
-            word[..chunk.len()].copy_from_slice(chunk);
-            self.word(u64::from_le_bytes(word));
-        }
-    }
-
-    fn write_u8(&mut self, n: u8) {
-        self.word(u64::from(n));
-    }
-
-    fn write_u16(&mut self, n: u16) {
-        self.word(u64::from(n));
-    }
-
-    fn write_u32(&mut self, n: u32) {
-        self.word(u64::from(n));
-    }
-
-    fn write_u64(&mut self, n: u64) {
-        self.word(n);
-    }
-
-    fn write_usize(&mut self, n: usize) {
-        self.word(n as u64);
-    }
-
-    fn write_isize(&mut self, n: isize) {
-        self.word(n as i64 as u64);
-    }
+    write_as_words!();
 }
 
 #[cfg(test)]

@@ -2,14 +2,8 @@
 
 use kernel::order::by_key;
 
-/// Distributes a number over all 64 bits (the final step of SplitMix64), for the hashes of keys and
-/// the positions of virtual nodes.
-pub const fn hash(number: u64) -> u64 {
-    let z = number.wrapping_add(0x9e37_79b9_7f4a_7c15);
-    let z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-    let z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-    z ^ (z >> 31)
-}
+/// Hashes keys and the positions of virtual nodes.
+pub use kernel::rng::mix as hash;
 
 /// Hash mod N: the index of the shard that owns a hash.
 pub fn modulo(hash: u64, shards: usize) -> usize {

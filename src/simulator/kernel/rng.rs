@@ -144,7 +144,7 @@ fn scale(bits: u64, n: u64) -> u64 {
 }
 
 /// The final step of SplitMix64, which distributes similar keys over all 64 bits.
-fn mix(key: u64) -> u64 {
+pub const fn mix(key: u64) -> u64 {
     let z = key.wrapping_add(0x9e37_79b9_7f4a_7c15);
     let z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);

@@ -10,7 +10,7 @@ use super::fingerprint::fingerprint;
 use super::model::Model;
 use super::predecessors::Predecessors;
 use super::visited::VisitedStates;
-use run::exploration::{Bounds, Progress};
+use run::exploration::{Bounds, ExplorationEnd, Progress};
 
 /// The result of an exploration.
 pub struct Explored<M: Model> {
@@ -21,16 +21,7 @@ pub struct Explored<M: Model> {
 }
 
 /// Why an exploration ended.
-pub enum StopReason<M: Model> {
-    /// All states were explored.
-    Exhausted,
-    /// The limit of steps was reached without a violation; there are more states.
-    StepLimit,
-    /// The limit of states was reached.
-    StateLimit,
-    /// A property is violated.
-    Violated(ErrorTrace<M>),
-}
+pub type StopReason<M> = ExplorationEnd<ErrorTrace<M>>;
 
 /// A shortest path to a state that violates a property.
 pub struct ErrorTrace<M: Model> {

@@ -76,7 +76,7 @@ pub struct Exploration {
 
 /// Why an exploration ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ExplorationEnd {
+pub enum ExplorationEnd<Trace = Box<ErrorTrace>> {
     /// All states were explored, without a violation.
     Exhausted,
     /// The limit of steps was reached without a violation; there are more states.
@@ -84,7 +84,7 @@ pub enum ExplorationEnd {
     /// The limit of states was reached without a violation.
     StateLimit,
     /// A property is violated.
-    Violated(Box<ErrorTrace>),
+    Violated(Trace),
 }
 
 /// A shortest path to a violation, as a run that can be replayed.

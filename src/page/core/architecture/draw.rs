@@ -43,8 +43,8 @@ impl Pane {
     /// Draws the diagram of a design. Messages are too fast to be seen while the run plays.
     pub fn draw_architecture(&mut self, has_messages: bool, is_on_canvas: bool) {
         let selection = self.selection();
-        self.diagram.drawn = Diagram::of(&self.session, self.diagram.drawn.take());
-        let Some(diagram) = &mut self.diagram.drawn else { return };
+        self.diagram = Diagram::of(&self.session, self.diagram.take());
+        let Some(diagram) = &mut self.diagram else { return };
         diagram.is_arranging = is_on_canvas;
         let needs = if is_on_canvas { &Needs::default() } else { &diagram.needs };
         if self.scene.provide(needs) {
@@ -53,7 +53,7 @@ impl Pane {
         self.paint_mechanism();
         let shows_request = !is_on_canvas && !self.shows_machine();
 
-        let Some(diagram) = &mut self.diagram.drawn else { return };
+        let Some(diagram) = &mut self.diagram else { return };
         let verdicts = self.session.verdicts();
         let focus = diagram.found();
         // What is in focus or selected does not stay hidden in a group.
@@ -115,7 +115,7 @@ impl Model {
         let is_on_canvas = self.view() == crate::views::View::Design;
         let pane = self.panes.active_mut();
         if (!is_on_canvas || pane.selection() != Selection::Nothing)
-            && let Some(diagram) = &mut pane.diagram.drawn
+            && let Some(diagram) = &mut pane.diagram
         {
             diagram.selected.clear();
         }

@@ -17,7 +17,6 @@ pub mod update;
 
 use crate::command::Selection;
 use crate::session::Session;
-use crate::shared::readable;
 use crate::stage::hold::Hold;
 use kernel::action::Action;
 use kernel::ids::NodeId;
@@ -49,14 +48,6 @@ struct Planned {
     /// The part of the layout that is shown. Edits leave it alone while all cards fit in it.
     window: Option<Rect>,
 }
-
-/// The diagram of a pane, if that has a design.
-#[derive(Default)]
-pub struct PaneDiagram {
-    drawn: Option<Diagram>,
-}
-
-readable!(PaneDiagram.drawn: Option<Diagram>);
 
 /// The diagram of a design.
 pub struct Diagram {

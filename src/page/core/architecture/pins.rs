@@ -89,7 +89,7 @@ impl Model {
     }
 
     pub(crate) fn unpin_all(&mut self) {
-        let Some(diagram) = &mut self.panes.active_mut().diagram.drawn else { return };
+        let Some(diagram) = &mut self.panes.active_mut().diagram else { return };
         diagram.refit();
         let pins = diagram.unpin_all();
         self.set_pins(pins);

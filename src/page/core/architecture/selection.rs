@@ -114,7 +114,7 @@ impl Model {
     fn select_blocks(&mut self, is_wanted: impl Fn(&String) -> bool) {
         self.execute(Command::Unselect);
         let names = self.block_names().into_iter().filter(is_wanted).collect();
-        if let Some(diagram) = &mut self.panes.active_mut().diagram.drawn {
+        if let Some(diagram) = &mut self.panes.active_mut().diagram {
             diagram.selected = names;
         }
     }

@@ -56,7 +56,7 @@ impl Model {
     /// Carries out a command that means something else on a diagram than on single nodes; `None` for all others.
     pub(crate) fn intercept_on_diagram(&mut self, command: &Command) -> Option<bool> {
         let pane = self.panes.active_mut();
-        let (diagram, frame) = (pane.diagram.drawn.as_mut()?, pane.session.frame());
+        let (diagram, frame) = (pane.diagram.as_mut()?, pane.session.frame());
         match *command {
             Command::Open(Selection::NodeGroup(index), _)
             | Command::Select(Selection::NodeGroup(index))
@@ -136,7 +136,7 @@ impl Model {
 
     /// Handles Escape: folds the replicas, or else ends the selection or the focus. False if there is none of these.
     pub(crate) fn escape_diagram(&mut self) -> bool {
-        let Some(diagram) = &mut self.panes.active_mut().diagram.drawn else { return false };
+        let Some(diagram) = &mut self.panes.active_mut().diagram else { return false };
         let has_focus = !diagram.query.is_empty();
         diagram.unfolded.take().is_some()
             || !std::mem::take(&mut diagram.selected).is_empty()
@@ -156,7 +156,7 @@ impl Model {
     pub(crate) fn point_at_diagram(&mut self, pointer: Pointer) -> bool {
         let is_canvas = self.designs();
         let pane = self.panes.active_mut();
-        let Some(diagram) = &mut pane.diagram.drawn else { return false };
+        let Some(diagram) = &mut pane.diagram else { return false };
         let scale = diagram.scale();
         let has_shift = matches!(diagram.hold, Hold::Pressed(_, _, true));
         let cards = |command| Command::Stage(StageCommand::Cards(command));

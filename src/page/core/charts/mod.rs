@@ -4,7 +4,6 @@ pub mod command;
 pub mod update;
 
 use crate::search::seed_queue::SeedQueue;
-use crate::shared::readable;
 use crate::workers::messages::{Request, Response};
 use crate::workers::pool::{JobState, WorkerPool};
 use kernel::time::Time;
@@ -18,20 +17,6 @@ pub const RUNS: u64 = 100;
 
 /// The number of seeds that a worker gets at once.
 pub const SLICE: u64 = 5;
-
-/// The charts of many runs, if the user has asked for them.
-#[derive(Clone, Default)]
-pub struct LastChartRuns {
-    asked: Option<ChartRuns>,
-}
-
-readable!(LastChartRuns.asked: Option<ChartRuns>);
-
-impl LastChartRuns {
-    pub(crate) fn drop_finished(&mut self) {
-        self.asked.take_if(|runs| runs.pool.is_none());
-    }
-}
 
 /// The charts of many runs, as far as they are known.
 #[derive(Clone)]

@@ -17,11 +17,11 @@ impl Model {
         match command {
             ChartsCommand::Run => {
                 let runs = ChartRuns::new(self.panes.active().session.scenario());
-                self.search_panel().charts.asked = Some(runs);
+                self.search_panel().charts = Some(runs);
                 self.emit(Effect::StartWorkers(Job::Charts, (RUNS / SLICE) as usize));
             }
             ChartsCommand::Stop => {
-                self.search_panel().charts.asked = None;
+                self.search_panel().charts = None;
                 self.emit(Effect::DismissWorkers(Job::Charts));
             }
             ChartsCommand::OpenUnusual(chart) => {
@@ -42,12 +42,12 @@ impl Model {
     }
 
     fn on_chart_workers(&mut self, event: WorkerEvent) -> bool {
-        let Some(runs) = &self.search.charts.asked else { return false };
+        let Some(runs) = &self.search.charts else { return false };
         // The scenario has changed, so these runs are no longer needed.
         if !self.panes.iter().any(|pane| runs.are_of(pane.session.scenario())) {
             return self.execute_charts(ChartsCommand::Stop);
         }
-        let Some(runs) = &mut self.search_panel().charts.asked else { return false };
+        let Some(runs) = &mut self.search_panel().charts else { return false };
         if let WorkerEvent::Started(ids) = event {
             runs.pool = Some(WorkerPool::starting(ids));
             return false;

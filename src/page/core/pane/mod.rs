@@ -11,7 +11,7 @@ pub mod lost;
 pub mod scene;
 
 use crate::account::Account;
-use crate::architecture::PaneDiagram;
+use crate::architecture::Diagram;
 use crate::cached::Cached;
 use crate::command::Selection;
 use crate::design::ChosenFlow;
@@ -57,7 +57,8 @@ static PANES: AtomicU32 = AtomicU32::new(0);
 pub struct Pane {
     pub session: Session,
     pub picture: Picture,
-    pub diagram: PaneDiagram,
+    /// `None` unless the pane has a design.
+    pub diagram: Option<Diagram>,
     pub machine: MachineCard,
     pub scene: Scene,
     pub gestures: Gestures,
@@ -139,7 +140,7 @@ impl Pane {
             id: PANES.fetch_add(1, Ordering::Relaxed),
             generation: 0,
             picture,
-            diagram: PaneDiagram::default(),
+            diagram: None,
             figure: Cached::default(),
             owners: Cached::default(),
             painter: None,

@@ -4,7 +4,6 @@
 pub mod command;
 pub mod update;
 
-use crate::shared::readable;
 use crate::workers::messages::{Request, Response};
 use crate::workers::pool::{JobState, WorkerPool};
 use kernel::time::Time;
@@ -33,20 +32,6 @@ pub enum Question {
     When,
     /// Which loads and faults a design survives.
     Map,
-}
-
-/// What repeated runs have shown, if the user has asked.
-#[derive(Clone, Default)]
-pub struct LastReruns {
-    asked: Option<Reruns>,
-}
-
-readable!(LastReruns.asked: Option<Reruns>);
-
-impl LastReruns {
-    pub(crate) fn drop_finished(&mut self) {
-        self.asked.take_if(|runs| runs.pool.is_none());
-    }
 }
 
 /// The answer to a question, as far as it is known.

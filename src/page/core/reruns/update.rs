@@ -34,13 +34,13 @@ impl Model {
                 match reruns {
                     Ok(reruns) => {
                         self.emit(Effect::StartWorkers(Job::Reruns, reruns.left()));
-                        self.search_panel().reruns.asked = Some(reruns);
+                        self.search_panel().reruns = Some(reruns);
                     }
                     Err(sentence) => self.notify(Notice::alert(sentence)),
                 }
             }
             RerunsCommand::Stop => {
-                self.search_panel().reruns.asked = None;
+                self.search_panel().reruns = None;
                 self.emit(Effect::DismissWorkers(Job::Reruns));
             }
             RerunsCommand::Open(index) => {
@@ -51,7 +51,7 @@ impl Model {
                 }
             }
             RerunsCommand::Workers(event) => {
-                let Some(reruns) = &mut self.search_panel().reruns.asked else { return false };
+                let Some(reruns) = &mut self.search_panel().reruns else { return false };
                 if let WorkerEvent::Started(ids) = event {
                     reruns.pool = Some(WorkerPool::starting(ids));
                     return false;

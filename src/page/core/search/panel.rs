@@ -1,7 +1,7 @@
 //! The state of the search panel: its form, the search for violations, and the results of reruns.
 
-use crate::charts::LastChartRuns;
-use crate::reruns::LastReruns;
+use crate::charts::ChartRuns;
+use crate::reruns::Reruns;
 use crate::search::state::SearchState;
 use crate::workers::messages::CounterExample;
 use crate::workers::pool::WorkerPool;
@@ -35,8 +35,10 @@ pub struct SearchPanel {
     pub(super) mistake: Option<String>,
     /// The current or last search.
     pub(super) search: Option<Searching>,
-    pub reruns: LastReruns,
-    pub charts: LastChartRuns,
+    /// What repeated runs have shown, if the user has asked.
+    pub reruns: Option<Reruns>,
+    /// The charts of many runs, if the user has asked for them.
+    pub charts: Option<ChartRuns>,
 }
 
 /// A search, and what the panel shows of it.
@@ -101,8 +103,8 @@ impl SearchPanel {
     /// Forgets what was found out about a scenario that is no longer open. What is still running goes on.
     pub fn drop_results(&mut self) {
         self.search.take_if(|it| it.pool.is_none());
-        self.reruns.drop_finished();
-        self.charts.drop_finished();
+        self.reruns.take_if(|runs| runs.pool.is_none());
+        self.charts.take_if(|runs| runs.pool.is_none());
     }
 
     /// The text for the field with the length of schedules.

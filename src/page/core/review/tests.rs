@@ -16,9 +16,10 @@ use crate::startup::update::StartupSources;
 use crate::testing::{link_to, open_from, parse, setting};
 use crate::update::update;
 use crate::views::View;
-use crate::workers::messages::{Response, decode, encode};
+use crate::workers::messages::Response;
 use crate::workers::pool::{Job, PAGE, WorkerEvent};
 use crate::workers::task::Task;
+use crate::workers::testing::transmit;
 use review::faults::Mode;
 use review::findings::{Basis, Harm};
 use review::stages::Review;
@@ -116,9 +117,9 @@ impl Page {
                     self.events.extend(ids.into_iter().map(ready));
                 }
                 Effect::AskWorker(job, id, request) => {
-                    let request = decode(&encode(&request)).expect("a request");
+                    let request = transmit(request);
                     let response = Task::begin(request).expect("it is valid").work(&|| false);
-                    let response = decode(&encode(&response)).expect("a response");
+                    let response = transmit(response);
                     self.events.push_back((job, WorkerEvent::Responded(id, response)));
                 }
                 Effect::DismissWorkers(job) => self.events.retain(|it| it.0 != job),

@@ -143,8 +143,8 @@ impl JobState for MeasuredTable {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::workers::messages::{decode, encode};
     use crate::workers::task::Task;
+    use crate::workers::testing::transmit;
 
     #[test]
     fn workers_measure_all_cells() {
@@ -153,9 +153,8 @@ mod tests {
         let table = tables.get_or_add(3);
         while let Some(request) = table.ask(7) {
             assert_eq!(table.conclusion(), None);
-            let read = decode(&encode(&request)).expect("a worker can read it");
-            let mut task = Task::begin(read).expect("it can be measured");
-            while !table.receive(7, task.work(&|| true)) {}
+            let mut task = Task::begin(transmit(request)).expect("it can be measured");
+            while !table.receive(7, transmit(task.work(&|| true))) {}
             assert!(task.is_done());
         }
         assert_eq!(table.left(), 0);

@@ -207,78 +207,11 @@ pub fn decode<T: DeserializeOwned>(text: &str) -> Option<T> {
 mod tests {
     use super::*;
 
-    fn found() -> CounterExample {
-        CounterExample {
-            seed: u64::MAX,
-            property: "election-safety".into(),
-            name: "At most one leader in a term".into(),
-            at: Time(1_200_000),
-            reason: "n0 and n1 both lead\nterm 2".into(),
-            text: "faultline 1\npattern raft\nat 1s crash n0\nuntil 2s\n".into(),
-        }
-    }
-
     #[test]
-    fn requests_arrive_as_they_were_sent() {
-        let text = "faultline 1\npattern raft\n".to_string();
-        let property = Some("log-matching".to_string());
-        for request in [
-            Request::Try {
-                seeds: 3..7,
-                property: None,
-                is_length_fixed: false,
-                text: text.clone(),
-            },
-            Request::Try { seeds: 0..0, property, is_length_fixed: true, text },
-            Request::Shrink(found()),
-            Request::Review { job: Job::Why, order: "null".into(), text: "faultline 3\n".into() },
-            Request::Measure { table: 0, column: 3, pattern: "raft".into() },
-            Request::Futures {
-                at: Time(7),
-                seeds: 0..9,
-                property: "promise-1".into(),
-                text: "faultline 1\n".into(),
-            },
-            Request::Recover { seeds: 2..4, text: "faultline 1\n".into() },
-            Request::Charts { seeds: 2..4, text: "faultline 1\n".into() },
-        ] {
-            assert_eq!(decode(&encode(&request)), Some(request));
-        }
-    }
-
-    #[test]
-    fn answers_arrive_as_they_were_sent() {
-        let simulated = Time(30_000_000);
-        for response in [
-            Response::Ready,
-            Response::Tried { count: 3, simulated, coverage: Box::default(), found: None },
-            Response::Tried { count: 1, simulated, coverage: Box::default(), found: Some(found()) },
-            Response::Smaller { attempts: 12, limit: 99, done: false, smallest: found() },
-            Response::Smaller { attempts: 99, limit: 99, done: true, smallest: found() },
-            Response::Working,
-            Response::Reviewed(r#"{"Cause":"db is down"}"#.into()),
-            Response::Measured {
-                summary: Summary::new(9, 3, Some([1, 4, 5])),
-                text: "faultline 1\n".into(),
-            },
-            Response::Measured { summary: Summary::new(9, 0, None), text: "faultline 1\n".into() },
-            Response::Reran(Recoveries { seeds: 5, unharmed: 1, recovered: 3 }),
-            Response::Charted { runs: Vec::new() },
-            Response::Charted {
-                runs: vec![
-                    ChartedSeed { seed: 3, values: vec![Some(0), None, Some(12)] },
-                    ChartedSeed { seed: 4, values: Vec::new() },
-                ],
-            },
-            Response::Refused("There is no node “n9”.".into()),
-        ] {
-            assert_eq!(decode(&encode(&response)), Some(response));
-        }
-    }
-
-    #[test]
-    fn a_truncated_message_is_rejected() {
-        let message = encode(&Request::Shrink(found()));
+    fn only_a_whole_message_is_read() {
+        let request = Request::Recover { seeds: 2..u64::MAX, text: "faultline 1\n".into() };
+        let message = encode(&request);
+        assert_eq!(decode(&message), Some(request));
         for length in 0..message.len() {
             assert_eq!(decode::<Request>(&message[..length]), None);
         }

@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use std::fmt::Debug;
 
 /// A message as the other end reads it, which has to be as it was sent.
-fn transmit<T: Serialize + DeserializeOwned + PartialEq + Debug>(message: T) -> T {
+pub fn transmit<T: Serialize + DeserializeOwned + PartialEq + Debug>(message: T) -> T {
     assert_eq!(decode(&encode(&message)).as_ref(), Some(&message));
     message
 }

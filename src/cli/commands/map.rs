@@ -201,7 +201,7 @@ impl<'a> Cell<'a> {
         if let Some(seed) = self.first {
             self.scenario.setup.seed = Seed(seed);
         }
-        json::object(out, |row| {
+        json::line(out, |row| {
             row.object("values", |row| {
                 self.values.iter().try_for_each(|(name, value)| row.text(name, value))
             })?;
@@ -210,8 +210,7 @@ impl<'a> Cell<'a> {
             row.number("unharmed", self.runs.unharmed)?;
             row.number("recovered", self.runs.recovered)?;
             row.text("scenario", &self.scenario.to_shared_text())
-        })?;
-        writeln!(out)
+        })
     }
 }
 

@@ -118,7 +118,7 @@ fn write_json(
     conclusion: &str,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    json::object(out, |it| {
+    json::line(out, |it| {
         it.text("pattern", pattern.info.id)?;
         it.text("column", column.name)?;
         it.maybe_number("value", measured.value)?;
@@ -133,8 +133,7 @@ fn write_json(
         it.maybe_number("max", summary.values.map(|[.., max]| max))?;
         it.text("conclusion", conclusion)?;
         it.maybe_text("strategy", strategy_of(column, pattern))
-    })?;
-    writeln!(out)
+    })
 }
 
 /// Writes the titles on two lines, and two lines for each row. Each column is as wide as it has to be.

@@ -173,13 +173,11 @@ fn print_jump(
 }
 
 fn write_moment(share: &ViolationRate, out: &mut dyn Write) -> io::Result<()> {
-    json::object(out, |row| {
-        row.text("type", "moment")?;
+    json::row(out, "moment", |row| {
         row.number("at", share.at.0)?;
         row.number("futures", share.futures)?;
         row.number("broken", share.broken)
-    })?;
-    writeln!(out)
+    })
 }
 
 fn write_violation(
@@ -188,14 +186,12 @@ fn write_violation(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let violation = &futures.violation;
-    json::object(out, |row| {
-        row.text("type", "violation")?;
+    json::row(out, "violation", |row| {
         row.text("property", violation.property)?;
         row.text("name", violation.name)?;
         row.number("at", violation.at.0)?;
         row.text("why", &violation.why)?;
         row.maybe_number("from", jump.map(|[before, _]| before.at.0))?;
         row.maybe_number("to", jump.map(|[_, after]| after.at.0))
-    })?;
-    writeln!(out)
+    })
 }

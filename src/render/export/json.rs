@@ -25,6 +25,24 @@ pub fn object(
     out.write_all(b"}")
 }
 
+/// Writes an object on a line of its own.
+pub fn line(
+    out: &mut dyn Write,
+    body: impl FnOnce(&mut Object) -> io::Result<()>,
+) -> io::Result<()> {
+    object(out, body)?;
+    writeln!(out)
+}
+
+/// Writes a line with an object whose first field is its type.
+pub fn row(
+    out: &mut dyn Write,
+    kind: &str,
+    body: impl FnOnce(&mut Object) -> io::Result<()>,
+) -> io::Result<()> {
+    line(out, |row| row.text("type", kind).and_then(|()| body(row)))
+}
+
 /// Writes a string.
 pub fn text(out: &mut dyn Write, text: &str) -> io::Result<()> {
     value(out, text)
@@ -81,6 +99,16 @@ impl Object<'_> {
             each(out, item)?;
         }
         out.write_all(b"]")
+    }
+
+    /// Writes a field with an array of objects.
+    pub fn objects<T>(
+        &mut self,
+        name: &str,
+        items: impl IntoIterator<Item = T>,
+        each: impl Fn(&mut Object, T) -> io::Result<()>,
+    ) -> io::Result<()> {
+        self.array(name, items, |out, item| object(out, |fields| each(fields, item)))
     }
 
     /// Writes the name of a field. The caller has to write its value.

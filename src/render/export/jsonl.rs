@@ -21,11 +21,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     scenario(out, excerpt.scenario, &excerpt.sim.names().0)?;
     excerpt.for_each_line(|sim, it, line| record(out, sim, it, line))?;
     for it in drain::results(excerpt.scenario, excerpt.sim) {
-        json::object(out, |row| {
-            row.text("type", "property")?;
-            assessment(row, &it, excerpt.sim.names())
-        })?;
-        writeln!(out)?;
+        json::row(out, "property", |row| assessment(row, &it, excerpt.sim.names()))?;
     }
     end(out, excerpt)
 }
@@ -128,8 +124,7 @@ pub fn assessment(row: &mut json::Object, it: &Assessment, names: &Names) -> io:
 fn end(out: &mut dyn Write, excerpt: &Excerpt) -> io::Result<()> {
     let (sim, goal) = (&*excerpt.sim, excerpt.goal.as_ref());
     let state = StateRow::of(sim);
-    json::object(out, |row| {
-        row.text("type", "end")?;
+    json::row(out, "end", |row| {
         row.number("at", state.at)?;
         row.number("records", state.records)?;
         row.number("engine", state.engine)?;
@@ -145,6 +140,5 @@ fn end(out: &mut dyn Write, excerpt: &Excerpt) -> io::Result<()> {
             [] => Ok(()),
             parts => row.array("metrics", parts, metrics::write),
         }
-    })?;
-    writeln!(out)
+    })
 }

@@ -5,8 +5,7 @@ use std::io::{self, Write};
 use super::sides::{ComparedRun, Differences, LETTERS, letter};
 use compare::statistics::Statistic;
 use compare::{AnswerDifference, Cause, Divergence};
-use export::json;
-use export::json::Object;
+use export::json::{Object, row};
 use export::jsonl;
 use kernel::narrate::Line;
 use scenario::Difference;
@@ -42,7 +41,7 @@ pub fn write(sides: [&ComparedRun; 2], diff: &Differences, out: &mut dyn Write) 
         row(out, "course", |row| {
             row.text("node", &diverged.node)?;
             divergence(row, &diverged.divergence)?;
-            row.array("chain", &diverged.chain, step)
+            row.objects("chain", &diverged.chain, step)
         })?;
     }
     for sides in properties {
@@ -77,29 +76,14 @@ pub fn write(sides: [&ComparedRun; 2], diff: &Differences, out: &mut dyn Write) 
     })
 }
 
-/// Writes a line with its kind.
-fn row(
-    out: &mut dyn Write,
-    kind: &str,
-    body: impl FnOnce(&mut Object) -> io::Result<()>,
-) -> io::Result<()> {
-    json::object(out, |row| {
-        row.text("type", kind)?;
-        body(row)
-    })?;
-    writeln!(out)
-}
-
 fn divergence(row: &mut Object, divergence: &Divergence) -> io::Result<()> {
     row.number("at", divergence.at.0)?;
     both(row, divergence.lines.each_ref().map(Option::as_ref), line)
 }
 
-fn step(out: &mut dyn Write, step: &Cause) -> io::Result<()> {
-    json::object(out, |row| {
-        row.text("side", letter(step.side))?;
-        row.object("line", |row| line(row, &step.line))
-    })
+fn step(row: &mut Object, step: &Cause) -> io::Result<()> {
+    row.text("side", letter(step.side))?;
+    row.object("line", |row| line(row, &step.line))
 }
 
 /// Writes the value of both sides; null where a side has none.

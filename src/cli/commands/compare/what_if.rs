@@ -70,21 +70,21 @@ fn write_changes(changes: &Table, page: Option<&str>, out: &mut dyn Write) -> io
     for (index, row) in changes.rows.iter().chain(&changes.others).enumerate() {
         let link = whatif::fragment(row).map(|fragment| page.unwrap_or("").to_owned() + &fragment);
         let offer = changes.offer.as_ref().filter(|offer| offer.row == index);
-        json::object(out, |line| {
-            line.text("type", "change")?;
+        json::row(out, "change", |line| {
             line.text("label", &row.label)?;
-            line.array("cells", changes.columns.iter().zip(&row.cells), |out, (column, cell)| {
-                json::object(out, |fields| {
+            line.objects(
+                "cells",
+                changes.columns.iter().zip(&row.cells),
+                |fields, (column, cell)| {
                     fields.text("column", column)?;
                     fields.text("text", &cell.text)?;
                     fields.maybe_number("value", cell.value)?;
                     fields.truth("differs", cell.differs)
-                })
-            })?;
+                },
+            )?;
             line.maybe_text("offer", offer.map(|offer| &*offer.sentence))?;
             line.maybe_text("link", link.as_deref())
         })?;
-        writeln!(out)?;
     }
     Ok(())
 }
@@ -107,8 +107,7 @@ fn write_json(
     });
     let link =
         decision_table::fragment(decision, index).map(|fragment| page.to_owned() + &fragment);
-    json::object(out, |row| {
-        row.text("type", "cell")?;
+    json::row(out, "cell", |row| {
         row.text("option", proposal.option_name(option))?;
         row.maybe_text("question", question.map(|question| &*question.name))?;
         row.maybe_text("text", words.as_ref().map(Words::line).as_deref())?;
@@ -116,6 +115,5 @@ fn write_json(
         row.maybe_number("p99", outcome.and_then(|outcome| outcome.p99))?;
         serde_json::to_writer(row.field("broken")?, outcome.map_or(&[][..], |own| &own.broken))?;
         row.maybe_text("link", link.as_deref())
-    })?;
-    writeln!(out)
+    })
 }

@@ -213,31 +213,28 @@ fn write_charts(info: &Info, bands: &Bands, out: &mut dyn Write) -> io::Result<(
 }
 
 fn write_run(run: &SeedRun, results: &[PropertyResult], out: &mut dyn Write) -> io::Result<()> {
-    json::object(out, |row| {
-        row.text("type", "run")?;
+    json::row(out, "run", |row| {
         row.number("seed", run.seed)?;
         row.number("at", run.at.0)?;
-        row.array("properties", run.properties.iter().zip(results), |out, (property, result)| {
-            json::object(out, |row| {
+        row.objects(
+            "properties",
+            run.properties.iter().zip(results),
+            |row, (property, result)| {
                 row.text("id", property.id)?;
                 row.text("standing", property.standing.word())?;
                 row.text("result", result.name())
-            })
-        })?;
-        row.array("figures", &run.figures, |out, figure| {
-            json::object(out, |row| {
-                row.text("what", &figure.name.key)?;
-                row.text("unit", figure.unit.word())?;
-                row.maybe_number("value", figure.value)
-            })
+            },
+        )?;
+        row.objects("figures", &run.figures, |row, figure| {
+            row.text("what", &figure.name.key)?;
+            row.text("unit", figure.unit.word())?;
+            row.maybe_number("value", figure.value)
         })
-    })?;
-    writeln!(out)
+    })
 }
 
 fn write_spread(it: &Spread, out: &mut dyn Write) -> io::Result<()> {
-    json::object(out, |row| {
-        row.text("type", "figure")?;
+    json::row(out, "figure", |row| {
         row.text("what", &it.name.key)?;
         row.text("unit", it.unit.word())?;
         row.number("runs", it.runs)?;
@@ -245,13 +242,11 @@ fn write_spread(it: &Spread, out: &mut dyn Write) -> io::Result<()> {
         let values = it.band.iter().chain(&it.extremes);
         let mut named = ["low", "high", "lowest", "highest"].iter().zip(values);
         named.try_for_each(|(name, value)| row.number(name, *value))
-    })?;
-    writeln!(out)
+    })
 }
 
 fn write_tally(it: &Tally, all: &ResultCounts, out: &mut dyn Write) -> io::Result<()> {
-    json::object(out, |row| {
-        row.text("type", "property")?;
+    json::row(out, "property", |row| {
         row.text("id", it.property.id)?;
         row.text("name", it.property.name)?;
         row.truth("limited", it.property.limited)?;
@@ -262,6 +257,5 @@ fn write_tally(it: &Tally, all: &ResultCounts, out: &mut dyn Write) -> io::Resul
         row.object("results", |row| {
             results.try_for_each(|(it, count)| row.number(it.name(), *count))
         })
-    })?;
-    writeln!(out)
+    })
 }

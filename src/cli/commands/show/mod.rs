@@ -78,8 +78,7 @@ For a product:
 pub fn list(args: &ListArgs, cx: &mut Context) -> Result<Exit, Failure> {
     if args.json {
         for entry in cx.catalogue.entries() {
-            json::object(cx.out, |object| write_summary(object, entry))?;
-            writeln!(cx.out)?;
+            json::line(cx.out, |object| write_summary(object, entry))?;
         }
     } else {
         text::list(cx.catalogue.entries(), cx.layout, cx.out)?;
@@ -165,15 +164,14 @@ fn write_json(
     profile: Option<&Profile>,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    json::object(out, |object| {
+    json::line(out, |object| {
         match (entry, profile) {
             (Some(entry), _) => write_details(object, entry)?,
             (None, Some(profile)) => object.text("id", profile.name)?,
             (None, None) => {}
         }
         profile.map_or(Ok(()), |profile| product::write_fields(object, profile))
-    })?;
-    writeln!(out)
+    })
 }
 
 /// The error for words that no pattern is about. It prefers a misspelled id or product to a related pattern.
@@ -198,47 +196,37 @@ fn write_summary(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
 
 fn write_details(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
     write_summary(pattern, entry)?;
-    pattern.array("parameters", (entry.params)(), |out, param| {
-        json::object(out, |it| {
-            it.text("key", param.key)?;
-            it.text("default", &param.default.to_string())?;
-            it.text("values", &values(param.kind))?;
-            it.text("help", param.help)
-        })
+    pattern.objects("parameters", (entry.params)(), |fields, param| {
+        fields.text("key", param.key)?;
+        fields.text("default", &param.default.to_string())?;
+        fields.text("values", &values(param.kind))?;
+        fields.text("help", param.help)
     })?;
-    pattern.array("safeguards", (entry.safeguards)(), |out, safeguard| {
-        json::object(out, |it| {
-            it.text("id", safeguard.id)?;
-            it.text("name", safeguard.name)?;
-            it.text("lesson", safeguard.lesson)?;
-            it.text("breaks", safeguard.breaks)
-        })
+    pattern.objects("safeguards", (entry.safeguards)(), |fields, safeguard| {
+        fields.text("id", safeguard.id)?;
+        fields.text("name", safeguard.name)?;
+        fields.text("lesson", safeguard.lesson)?;
+        fields.text("breaks", safeguard.breaks)
     })?;
     pattern.array("properties", declared::properties(entry), |out, property| {
         Ok(serde_json::to_writer(out, &property)?)
     })?;
-    pattern.array("stories", declared::stories(entry), |out, story| {
-        pair(out, ("id", &story.id), ("title", story.title()))
+    pattern.objects("stories", declared::stories(entry), |fields, story| {
+        fields.text("id", &story.id)?;
+        fields.text("title", story.title())
     })?;
     pattern.array("survives", entry.info.tolerates, |out, fault| json::text(out, fault.name()))?;
-    pattern.array("inputs", entry.inputs, |out, input| {
-        pair(out, ("example", input.example), ("help", input.help))
+    pattern.objects("inputs", entry.inputs, |fields, input| {
+        fields.text("example", input.example)?;
+        fields.text("help", input.help)
     })?;
-    pattern.array("roles", entry.info.roles, |out, role| {
-        json::object(out, |it| {
-            it.text("name", role.name)?;
-            it.text("prefix", role.prefix)?;
-            it.array("states", role.diagram.states, |out, state| json::text(out, state.name))
-        })
+    pattern.objects("roles", entry.info.roles, |fields, role| {
+        fields.text("name", role.name)?;
+        fields.text("prefix", role.prefix)?;
+        fields.array("states", role.diagram.states, |out, state| json::text(out, state.name))
     })?;
-    pattern.array("messages", entry.info.messages, |out, kind| {
-        pair(out, ("name", kind.name), ("help", kind.help))
-    })
-}
-
-fn pair(out: &mut dyn Write, first: (&str, &str), second: (&str, &str)) -> io::Result<()> {
-    json::object(out, |it| {
-        it.text(first.0, first.1)?;
-        it.text(second.0, second.1)
+    pattern.objects("messages", entry.info.messages, |fields, kind| {
+        fields.text("name", kind.name)?;
+        fields.text("help", kind.help)
     })
 }

@@ -94,28 +94,24 @@ pub fn write_fields(object: &mut json::Object, profile: &Profile) -> io::Result<
         .sections
         .iter()
         .flat_map(|part| part.figures.iter().map(|figure| (part.scope, figure)));
-    object.array("settings", figures, |out, (scope, Figure { setting, source })| {
+    object.objects("settings", figures, |row, (scope, Figure { setting, source })| {
         let value = values::print(setting.spec.syntax, &setting.value);
-        json::object(out, |row| {
-            row.text("of", scope.heading())?;
-            row.text("key", setting.spec.about.key)?;
-            row.text("value", if value.is_empty() { "off" } else { &value })?;
-            row.text("source", source)
-        })
+        row.text("of", scope.heading())?;
+        row.text("key", setting.spec.about.key)?;
+        row.text("value", if value.is_empty() { "off" } else { &value })?;
+        row.text("source", source)
     })?;
-    object.array("controls", &profile.controls, |out, control| {
+    object.objects("controls", &profile.controls, |row, control| {
         let lines = control.example().map(|(_, lines)| lines).unwrap_or_default();
-        json::object(out, |row| {
-            row.text("of", control.scope.heading())?;
-            row.text("key", control.spec.about.key)?;
-            row.maybe_text("value", control.value)?;
-            row.text("freedom", control.freedom.word())?;
-            row.maybe_text("name", Some(control.bare_name()).filter(|name| !name.is_empty()))?;
-            row.text("note", &note(control))?;
-            row.array("example", &lines, |out, line| json::text(out, line))?;
-            row.maybe_text("apply", control.recipe.as_ref().map(|recipe| recipe.apply))?;
-            row.text("source", control.source)
-        })
+        row.text("of", control.scope.heading())?;
+        row.text("key", control.spec.about.key)?;
+        row.maybe_text("value", control.value)?;
+        row.text("freedom", control.freedom.word())?;
+        row.maybe_text("name", Some(control.bare_name()).filter(|name| !name.is_empty()))?;
+        row.text("note", &note(control))?;
+        row.array("example", &lines, |out, line| json::text(out, line))?;
+        row.maybe_text("apply", control.recipe.as_ref().map(|recipe| recipe.apply))?;
+        row.text("source", control.source)
     })?;
     object.array("differences", &profile.differences, |out, difference| json::text(out, difference))
 }

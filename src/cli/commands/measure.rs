@@ -121,7 +121,7 @@ fn write_json(
     json::line(out, |it| {
         it.text("pattern", pattern.info.id)?;
         it.text("column", column.name)?;
-        it.maybe_number("value", measured.value)?;
+        it.value("value", measured.value)?;
         it.text("unit", if column.unit == Unit::Time { "us" } else { "" })?;
         it.text("scenario", &measured.scenario.to_text())?;
         it.text("title", column.title())?;
@@ -129,10 +129,10 @@ fn write_json(
         it.text("text", &column.headline(summary))?;
         it.number("runs", summary.runs)?;
         it.number("occurred", summary.occurred)?;
-        it.maybe_number("min", summary.values.map(|[min, ..]| min))?;
-        it.maybe_number("max", summary.values.map(|[.., max]| max))?;
+        it.value("min", summary.values.map(|[min, ..]| min))?;
+        it.value("max", summary.values.map(|[.., max]| max))?;
         it.text("conclusion", conclusion)?;
-        it.maybe_text("strategy", strategy_of(column, pattern))
+        it.value("strategy", strategy_of(column, pattern))
     })
 }
 

@@ -191,7 +191,7 @@ fn write_violation(
         row.text("name", violation.name)?;
         row.number("at", violation.at.0)?;
         row.text("why", &violation.why)?;
-        row.maybe_number("from", jump.map(|[before, _]| before.at.0))?;
-        row.maybe_number("to", jump.map(|[_, after]| after.at.0))
+        row.value("from", jump.map(|[before, _]| before.at.0))?;
+        row.value("to", jump.map(|[_, after]| after.at.0))
     })
 }

@@ -59,19 +59,9 @@ impl Object<'_> {
         value(self.field(name)?, &number.into())
     }
 
-    /// Writes a field with a boolean.
-    pub fn truth(&mut self, name: &str, truth: bool) -> io::Result<()> {
-        value(self.field(name)?, &truth)
-    }
-
-    /// Writes a field with a string or null.
-    pub fn maybe_text(&mut self, name: &str, text: Option<&str>) -> io::Result<()> {
-        value(self.field(name)?, &text)
-    }
-
-    /// Writes a field with a number or null.
-    pub fn maybe_number(&mut self, name: &str, number: Option<impl Into<u64>>) -> io::Result<()> {
-        value(self.field(name)?, &number.map(Into::<u64>::into))
+    /// Writes a field with any value; `None` is null.
+    pub fn value(&mut self, name: &str, content: impl Serialize) -> io::Result<()> {
+        value(self.field(name)?, &content)
     }
 
     /// Writes a field with an object.
@@ -132,10 +122,10 @@ mod tests {
         let mut out = Vec::new();
         object(&mut out, |it| {
             it.text("a", "\u{1}\"\\\n")?;
-            it.maybe_number("b", None::<u64>)?;
+            it.value("b", None::<u64>)?;
             it.array("c", [0_u32, 1], |out, n| write!(out, "{n}"))?;
             it.array("d", [(); 0], |_, ()| Ok(()))?;
-            it.object("e", |it| it.truth("f", true))?;
+            it.object("e", |it| it.value("f", true))?;
             it.object("g", |_| Ok(()))
         })
         .expect("memory can be written");

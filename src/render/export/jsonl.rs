@@ -109,16 +109,16 @@ pub fn assessment(row: &mut json::Object, it: &Assessment, names: &Names) -> io:
     row.text("name", property.name)?;
     row.text("source", property.source)?;
     row.text("standing", property.standing)?;
-    row.maybe_text("why", property.why.as_deref())?;
-    row.maybe_number("at", property.at)?;
-    row.maybe_number("record", property.record)?;
+    row.value("why", property.why.as_deref())?;
+    row.value("at", property.at)?;
+    row.value("record", property.record)?;
     row.array("blame", property.blame, |out, id| write!(out, "{id}"))?;
 
     row.text("result", it.result.name())?;
-    row.maybe_text("reason", it.reason.as_deref())?;
+    row.value("reason", it.reason.as_deref())?;
     let nodes = it.violation.as_ref().map(|it| it.nodes.as_slice()).unwrap_or_default();
     row.array("nodes", nodes, |out, id| json::text(out, names.of(*id)))?;
-    row.truth("weak_configuration", it.is_weak_configuration)
+    row.value("weak_configuration", it.is_weak_configuration)
 }
 
 fn end(out: &mut dyn Write, excerpt: &Excerpt) -> io::Result<()> {
@@ -129,12 +129,12 @@ fn end(out: &mut dyn Write, excerpt: &Excerpt) -> io::Result<()> {
         row.number("records", state.records)?;
         row.number("engine", state.engine)?;
         row.text("digest", &state.digest)?;
-        row.maybe_text("awaited", goal.map(|goal| goal.awaited.as_str()))?;
-        row.maybe_number("reached", goal.and_then(|goal| goal.reached).map(|id| id.0))?;
+        row.value("awaited", goal.map(|goal| goal.awaited.as_str()))?;
+        row.value("reached", goal.and_then(|goal| goal.reached).map(|id| id.0))?;
         row.array("remarks", sim.remarks(), |out, remark| json::text(out, remark))?;
-        json::value(row.field("idle")?, &IdleRow::all(sim, excerpt.scenario))?;
+        row.value("idle", IdleRow::all(sim, excerpt.scenario))?;
         if let Some(report) = observer::observe(sim) {
-            json::value(row.field("clients")?, &report)?;
+            row.value("clients", report)?;
         }
         match sim.statistics().as_slice() {
             [] => Ok(()),

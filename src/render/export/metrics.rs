@@ -23,13 +23,13 @@ pub fn write(out: &mut dyn Write, it: &Statistics) -> io::Result<()> {
         ratio(row, "rate", Some((it.requests.saturating_mul(1_000_000), time)))?;
         ratio(row, "success_rate", Some((it.successes, outcomes.total())))?;
         row.object("latency", |row| {
-            row.maybe_number("mean", latency.mean().map(|it| it.0))?;
+            row.value("mean", latency.mean().map(|it| it.0))?;
             for (name, thousandths) in [("p50", 500), ("p95", 950), ("p99", 990)] {
-                row.maybe_number(name, latency.quantile(thousandths).map(|it| it.0))?;
+                row.value(name, latency.quantile(thousandths).map(|it| it.0))?;
             }
-            row.maybe_number("max", (latency.count() > 0).then_some(latency.max().0))
+            row.value("max", (latency.count() > 0).then_some(latency.max().0))
         })?;
-        row.maybe_number("attempts", it.attempts)?;
+        row.value("attempts", it.attempts)?;
         ratio(row, "amplification", it.attempts.map(|attempts| (attempts, it.requests)))?;
         ratio(row, "utilisation", it.utilisation)?;
         level(row, "queue", it.queue, time)?;

@@ -58,21 +58,21 @@ pub fn write(sides: [&ComparedRun; 2], diff: &Differences, out: &mut dyn Write) 
         row(out, "answer", |row| {
             row.text("client", client)?;
             row.number("number", *number as u64)?;
-            row.maybe_text("a", a.as_deref())?;
-            row.maybe_text("b", b.as_deref())
+            row.value("a", a.as_deref())?;
+            row.value("b", b.as_deref())
         })?;
     }
     for Statistic { name, unit, sides: [a, b] } in metrics {
         row(out, "figure", |row| {
             row.text("what", &name.key)?;
             row.text("unit", unit.word())?;
-            row.maybe_number("a", *a)?;
-            row.maybe_number("b", *b)
+            row.value("a", *a)?;
+            row.value("b", *b)
         })?;
     }
     row(out, "end", |row| {
         row.number("at", until.0)?;
-        row.truth("same", runs.first.is_none())
+        row.value("same", runs.first.is_none())
     })
 }
 
@@ -95,7 +95,7 @@ fn both<T>(
     for (name, side) in ["a", "b"].into_iter().zip(sides) {
         match side {
             Some(it) => row.object(name, |row| body(row, it))?,
-            None => row.maybe_text(name, None)?,
+            None => row.value(name, None::<&str>)?,
         }
     }
     Ok(())

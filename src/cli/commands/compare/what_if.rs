@@ -78,12 +78,12 @@ fn write_changes(changes: &Table, page: Option<&str>, out: &mut dyn Write) -> io
                 |fields, (column, cell)| {
                     fields.text("column", column)?;
                     fields.text("text", &cell.text)?;
-                    fields.maybe_number("value", cell.value)?;
-                    fields.truth("differs", cell.differs)
+                    fields.value("value", cell.value)?;
+                    fields.value("differs", cell.differs)
                 },
             )?;
-            line.maybe_text("offer", offer.map(|offer| &*offer.sentence))?;
-            line.maybe_text("link", link.as_deref())
+            line.value("offer", offer.map(|offer| &*offer.sentence))?;
+            line.value("link", link.as_deref())
         })?;
     }
     Ok(())
@@ -109,11 +109,11 @@ fn write_json(
         decision_table::fragment(decision, index).map(|fragment| page.to_owned() + &fragment);
     json::row(out, "cell", |row| {
         row.text("option", proposal.option_name(option))?;
-        row.maybe_text("question", question.map(|question| &*question.name))?;
-        row.maybe_text("text", words.as_ref().map(Words::line).as_deref())?;
-        serde_json::to_writer(row.field("tone")?, &tone)?;
-        row.maybe_number("p99", outcome.and_then(|outcome| outcome.p99))?;
-        serde_json::to_writer(row.field("broken")?, outcome.map_or(&[][..], |own| &own.broken))?;
-        row.maybe_text("link", link.as_deref())
+        row.value("question", question.map(|question| &*question.name))?;
+        row.value("text", words.as_ref().map(Words::line).as_deref())?;
+        row.value("tone", tone)?;
+        row.value("p99", outcome.and_then(|outcome| outcome.p99))?;
+        row.value("broken", outcome.map_or(&[][..], |own| &own.broken))?;
+        row.value("link", link.as_deref())
     })
 }

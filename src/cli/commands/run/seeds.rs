@@ -228,7 +228,7 @@ fn write_run(run: &SeedRun, results: &[PropertyResult], out: &mut dyn Write) -> 
         row.objects("figures", &run.figures, |row, figure| {
             row.text("what", &figure.name.key)?;
             row.text("unit", figure.unit.word())?;
-            row.maybe_number("value", figure.value)
+            row.value("value", figure.value)
         })
     })
 }
@@ -249,10 +249,10 @@ fn write_tally(it: &Tally, all: &ResultCounts, out: &mut dyn Write) -> io::Resul
     json::row(out, "property", |row| {
         row.text("id", it.property.id)?;
         row.text("name", it.property.name)?;
-        row.truth("limited", it.property.limited)?;
+        row.value("limited", it.property.limited)?;
         let mut counts = FinalStatus::ALL.iter().zip(it.counts);
         counts.try_for_each(|(standing, count)| row.number(standing.word(), count))?;
-        row.maybe_number("first", it.first)?;
+        row.value("first", it.first)?;
         let mut results = all[it.property.id].iter();
         row.object("results", |row| {
             results.try_for_each(|(it, count)| row.number(it.name(), *count))

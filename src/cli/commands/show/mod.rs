@@ -208,9 +208,7 @@ fn write_details(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
         fields.text("lesson", safeguard.lesson)?;
         fields.text("breaks", safeguard.breaks)
     })?;
-    pattern.array("properties", declared::properties(entry), |out, property| {
-        Ok(serde_json::to_writer(out, &property)?)
-    })?;
+    pattern.value("properties", declared::properties(entry))?;
     pattern.objects("stories", declared::stories(entry), |fields, story| {
         fields.text("id", &story.id)?;
         fields.text("title", story.title())

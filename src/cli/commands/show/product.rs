@@ -105,12 +105,12 @@ pub fn write_fields(object: &mut json::Object, profile: &Profile) -> io::Result<
         let lines = control.example().map(|(_, lines)| lines).unwrap_or_default();
         row.text("of", control.scope.heading())?;
         row.text("key", control.spec.about.key)?;
-        row.maybe_text("value", control.value)?;
+        row.value("value", control.value)?;
         row.text("freedom", control.freedom.word())?;
-        row.maybe_text("name", Some(control.bare_name()).filter(|name| !name.is_empty()))?;
+        row.value("name", Some(control.bare_name()).filter(|name| !name.is_empty()))?;
         row.text("note", &note(control))?;
         row.array("example", &lines, |out, line| json::text(out, line))?;
-        row.maybe_text("apply", control.recipe.as_ref().map(|recipe| recipe.apply))?;
+        row.value("apply", control.recipe.as_ref().map(|recipe| recipe.apply))?;
         row.text("source", control.source)
     })?;
     object.array("differences", &profile.differences, |out, difference| json::text(out, difference))

@@ -13,8 +13,7 @@ use check::history::{self, Call, NEVER, Operation, Value};
 use check::import;
 use check::import::History;
 use check::import::pairing::UNNUMBERED;
-use check::linearizability;
-use check::linearizability::{CheckResult, Counterexample, SearchProgress};
+use check::linearizability::{CheckResult, Counterexample, SearchProgress, watch_history};
 use check::model::{Mutex, Queue, Register, Registers, Set};
 
 /// Checks whether the history of a store's clients is linearizable
@@ -136,37 +135,30 @@ const MODELS: &[Model] = &[
         name: "multi-register",
         supports: |call| matches!(call, Call::Transaction(_)),
         check: |it, steps, on_progress| {
-            check_with(&Registers { initial: it.initial.clone() }, it, steps, on_progress)
+            let model = Registers { initial: it.initial.clone() };
+            watch_history(&model, &it.operations, steps, on_progress)
         },
     },
     Model {
         name: "mutex",
         supports: |call| matches!(call, Call::Acquire | Call::Release),
-        check: |it, steps, on_progress| check_with(&Mutex, it, steps, on_progress),
+        check: |it, steps, watch| watch_history(&Mutex, &it.operations, steps, watch),
     },
     Model {
         name: "queue",
         supports: |call| matches!(call, Call::Enqueue(_) | Call::Dequeue),
-        check: |it, steps, on_progress| check_with(&Queue, it, steps, on_progress),
+        check: |it, steps, watch| watch_history(&Queue, &it.operations, steps, watch),
     },
     Model {
         name: "set",
         supports: |call| matches!(call, Call::Add(_) | Call::Read),
-        check: |it, steps, on_progress| check_with(&Set, it, steps, on_progress),
+        check: |it, steps, watch| watch_history(&Set, &it.operations, steps, watch),
     },
 ];
 
 fn registers(history: &History, steps: u64, on_progress: OnProgress) -> CheckResult {
-    check_with(&Register { initial: history.initial.clone() }, history, steps, on_progress)
-}
-
-fn check_with<M: check::model::Model + Clone>(
-    model: &M,
-    history: &History,
-    steps: u64,
-    on_progress: OnProgress,
-) -> CheckResult {
-    linearizability::watch_history(model, &history.operations, steps, on_progress)
+    let model = Register { initial: history.initial.clone() };
+    watch_history(&model, &history.operations, steps, on_progress)
 }
 
 fn steps(text: &str) -> Result<u64, String> {

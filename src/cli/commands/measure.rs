@@ -1,7 +1,6 @@
 //! The command `measure`: a table that compares patterns by measurements.
 
 use std::io::{self, Write};
-use std::ops::ControlFlow;
 
 use crate::context::{Context, Exit, Failure};
 use crate::flags;
@@ -11,7 +10,7 @@ use compare::measured::{
 };
 use export::json;
 use kernel::prose;
-use operations::parallel::{cores, for_each};
+use operations::parallel::{collect, cores};
 use run::entry::Entry;
 use textwrap::{Options, WordSplitter};
 
@@ -80,13 +79,8 @@ pub fn measure(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
             }
         }
     };
-    let (mut summaries, mut measurements) = (Vec::new(), Vec::new());
-    for_each::<_, Failure>(0..cells.len() as u64, cores(), work, |measured| {
-        let (summary, measurement) = measured?;
-        summaries.push(summary);
-        measurements.push(measurement);
-        Ok(ControlFlow::Continue(()))
-    })?;
+    let measured = collect(0..cells.len() as u64, cores(), work)?;
+    let (summaries, measurements): (Vec<_>, Vec<_>) = measured.into_iter().unzip();
     let conclusion = table.conclusion(&rows, &summaries).unwrap_or_default();
     if args.json {
         for (cell, measured) in cells.into_iter().zip(summaries.iter().zip(&measurements)) {

@@ -69,11 +69,7 @@ pub(crate) fn page_at_or_above(path: &Path) -> Result<Option<String>, String> {
 pub(crate) fn page_in_file(name: &str, bytes: &[u8]) -> Result<Option<String>, String> {
     let limit = format!("{} kB", PROJECT_BYTES / 1024);
     let text = files::decode(name, bytes, PROJECT_BYTES, &limit)?;
-
-    page_in(&text).map_err(|Mistake { offset, sentence }| {
-        let line = 1 + text.bytes().take(offset).filter(|byte| *byte == b'\n').count();
-        format!("{name}:{line}: {sentence}")
-    })
+    page_in(name, &text)
 }
 
 fn project_file(near: &Path) -> Option<PathBuf> {
@@ -83,23 +79,21 @@ fn project_file(near: &Path) -> Option<PathBuf> {
     folder.ancestors().map(|folder| folder.join(PROJECT_FILE)).find(|file| file.is_file())
 }
 
-/// What is wrong in a project file, and at which byte.
-struct Mistake {
-    offset: usize,
-    sentence: String,
-}
-
 /// The address in the text of a project file.
-fn page_in(text: &str) -> Result<Option<String>, Mistake> {
+fn page_in(file: &str, text: &str) -> Result<Option<String>, String> {
     const EXPECTED: &str = "write page = \"https://example.org/faultline/\"";
-    let settings = DeTable::parse(text).map_err(|error| Mistake {
-        offset: error.span().map_or(0, |span| span.start),
-        sentence: format!("This is not TOML ({}): {EXPECTED}", error.message()),
+    let located = |offset: usize, sentence: String| {
+        let line = 1 + text.bytes().take(offset).filter(|byte| *byte == b'\n').count();
+        format!("{file}:{line}: {sentence}")
+    };
+    let settings = DeTable::parse(text).map_err(|error| {
+        let sentence = format!("This is not TOML ({}): {EXPECTED}", error.message());
+        located(error.span().map_or(0, |span| span.start), sentence)
     })?;
 
     let mut page = None;
     for (key, value) in settings.get_ref() {
-        let mistake = |sentence| Mistake { offset: key.span().start, sentence };
+        let mistake = |sentence| located(key.span().start, sentence);
         let name: &str = key.get_ref();
         if name != "page" {
             let name = name.escape_debug();

@@ -14,7 +14,7 @@ choices! {
     }
 }
 
-pub(super) const BALANCER: &[Spec] = &[
+pub(super) const BALANCER: &[Spec] = of_block![
     spec(keys::TO, "", "Its backends.").or(&["backend", "backends", "upstream"]),
     choice(
         keys::TRAFFIC,
@@ -31,12 +31,4 @@ pub(super) const BALANCER: &[Spec] = &[
     LIMIT,
     ERRORS,
     FAILS,
-    REGIONS,
-    ZONE,
-    LABEL,
-    GROUP,
-    assumed(OF_BLOCKS),
-    confirmed(OF_BLOCKS),
-    NOT_CALLED_BY,
-    PIN,
 ];

@@ -80,7 +80,7 @@ const fn events(key: Key<i64>, help: Text) -> Spec {
     number(key, "", 1, limits::KEYS as i64, help).slider("1", "100000")
 }
 
-pub(super) const BROKER: &[Spec] = &[
+pub(super) const BROKER: &[Spec] = of_block![
     like("broker"),
     spec(keys::LATENCY, "1ms", "How long it needs to store an event.").slider("0.1ms", "1s"),
     count(
@@ -158,12 +158,4 @@ pub(super) const BROKER: &[Spec] = &[
         .words_since(7, &["in-sync"]),
     spec(keys::FAILOVER, "2s", "How long the leader may be silent before another is elected.")
         .slider("100ms", "60s"),
-    REGIONS,
-    ZONE,
-    LABEL,
-    GROUP,
-    assumed(OF_BLOCKS),
-    confirmed(OF_BLOCKS),
-    NOT_CALLED_BY,
-    PIN,
 ];

@@ -12,7 +12,7 @@ choices! {
     }
 }
 
-pub(super) const CACHE: &[Spec] = &[
+pub(super) const CACHE: &[Spec] = of_block![
     like("cache"),
     spec(keys::TTL, "60s", "The time to live of an entry.")
         .slider("100ms", "600s")
@@ -33,12 +33,4 @@ pub(super) const CACHE: &[Spec] = &[
         keys::WARM,
         "It starts the run with the entries that its traffic would have left. A restart or a flush still empties it.",
     ).since(4),
-    REGIONS,
-    ZONE,
-    LABEL,
-    GROUP,
-    assumed(OF_BLOCKS),
-    confirmed(OF_BLOCKS),
-    NOT_CALLED_BY,
-    PIN,
 ];

@@ -152,6 +152,19 @@ const fn workers(default: Text, help: Text) -> Spec {
 }
 
 const NODES: u16 = limits::NODES as u16;
+
+/// The settings of a kind of block that runs in zones: its own, and then those that all such blocks have.
+macro_rules! of_block {
+    ($($own:expr,)+) => {
+        &[
+            $($own,)+
+            REGIONS, ZONE, LABEL, GROUP,
+            assumed(OF_BLOCKS), confirmed(OF_BLOCKS), NOT_CALLED_BY, PIN,
+        ]
+    };
+}
+use of_block;
+
 const LABEL: Spec = spec(keys::LABEL, "", "Its label in pictures, in any script.");
 const GROUP: Spec =
     spec(keys::GROUP, "", "The group that it folds into in a large diagram.").since(4);

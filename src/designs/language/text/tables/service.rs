@@ -54,7 +54,7 @@ pub(super) const RESTART: Spec = spec(
     "The back-off after a crash of the process, which doubles each time.",
 );
 
-pub(super) const SERVICE: &[Spec] = &[
+pub(super) const SERVICE: &[Spec] = of_block![
     like("service"),
     replicas(NODES, "The number of nodes that run at first.").slider("1", "20"),
     workers("16", "How many requests a node handles at a time."),
@@ -128,14 +128,6 @@ pub(super) const SERVICE: &[Spec] = &[
         "Stores, caches and brokers do not notice a process that exits by itself.",
     ),
     spec(keys::MEASURED, "", "Its latency in production: 30ms, or 30ms/80ms with the p95."),
-    REGIONS,
-    ZONE,
-    LABEL,
-    GROUP,
-    assumed(OF_BLOCKS),
-    confirmed(OF_BLOCKS),
-    NOT_CALLED_BY,
-    PIN,
 ];
 
 pub(super) const EXTERNAL: &[Spec] = &[

@@ -108,7 +108,7 @@ pub(super) const STORAGE: Spec = choice(
 )
 .since(4);
 
-pub(super) const STORE: &[Spec] = &[
+pub(super) const STORE: &[Spec] = of_block![
     like("store"),
     spec(keys::READ, "1ms", "How long a read takes.").slider("0.1ms", "1s"),
     spec(keys::WRITE, "5ms", "How long a write takes.").slider("0.1ms", "1s"),
@@ -158,12 +158,4 @@ pub(super) const STORE: &[Spec] = &[
     REQUEST_MEMORY,
     SUPERVISED,
     RESTART,
-    REGIONS,
-    ZONE,
-    LABEL,
-    GROUP,
-    assumed(OF_BLOCKS),
-    confirmed(OF_BLOCKS),
-    NOT_CALLED_BY,
-    PIN,
 ];

@@ -9,7 +9,7 @@ use crate::overrides::Overrides;
 use crate::{json, source};
 use export::markdown::{escape, link};
 use kernel::prose::duration;
-use operations::capacity::{self, Options, Request};
+use operations::capacity::{self, Options};
 use operations::crash;
 use review::capacity::{Report, measured_rate};
 use run::syntax::shown;
@@ -83,12 +83,12 @@ pub fn capacity(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let usual = Options::default();
     let options =
         Options { seed: args.seed.into(), run_records: usual.run_records * args.longer, ..usual };
-    let (request, environment) =
-        (Request { scenario: &scenario, options }, cx.environment(args.threads.count()));
-    let report = crash::guard(|| name.clone(), || capacity::run(&request, &environment))
+    let environment = cx.environment(args.threads.count());
+    let report = crash::guard(|| name.clone(), || capacity::run(&scenario, options, &environment))
         .map_err(|problems| problems.about(&name))?;
 
-    let svg = output.as_ref().and_then(|_| report.svg(if args.dark { &DARK } else { &LIGHT }));
+    let palette = if args.dark { &DARK } else { &LIGHT };
+    let svg = output.as_ref().and_then(|_| capacity::svg(&report, palette));
     match (output, &svg) {
         (Some(output), Some(svg)) => output.write_text(svg, cx.err)?,
         (Some(_), None) => _ = writeln!(cx.err, "No load holds, so no plot is written."),
@@ -96,13 +96,13 @@ pub fn capacity(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     }
 
     if args.json {
-        report.rows().iter().try_for_each(|row| json::line(cx.out, row))?;
+        capacity::rows(&report).iter().try_for_each(|row| json::line(cx.out, row))?;
     } else if args.markdown {
-        print_markdown(&report.found, svg.and(args.plot.as_deref()), cx.out)?;
+        print_markdown(&report, svg.and(args.plot.as_deref()), cx.out)?;
     } else {
-        write!(cx.out, "{}", plain(&report.found))?;
+        write!(cx.out, "{}", plain(&report))?;
     }
-    Ok(Exit::failed_if(report.found.holds_today() != Some(true)))
+    Ok(Exit::failed_if(report.holds_today() != Some(true)))
 }
 
 /// The report as plain text.

@@ -2,8 +2,8 @@
 
 use crate::environment::Environment;
 use crate::parallel;
-pub use review::capacity::Options;
 use review::capacity::{Breach, Degraded, Limit, Load, Resource, Search};
+pub use review::capacity::{Options, Report};
 use scenario::Scenario;
 use serde_json::{Value, json};
 use view::image::svg::Palette;
@@ -11,23 +11,13 @@ use view::image::svg::Palette;
 /// The width of the plot as a file: that of a document's column.
 const PLOT_WIDTH: f64 = 640.0;
 
-/// A design to measure.
-pub struct Request<'a> {
-    /// The design. Its own faults are left out.
-    pub scenario: &'a Scenario,
-    /// What the search does, and how much.
-    pub options: Options,
-}
-
-/// The result of a search. Its JSON output is its [rows](Report::rows).
-pub struct Report {
-    /// The limits and their sentences, as the page gets them too.
-    pub found: review::capacity::Report,
-}
-
-/// Measures the capacity of a design. The error says why it has none.
-pub fn run(request: &Request, environment: &Environment) -> Result<Report, String> {
-    let mut search = Search::new(request.scenario, request.options)?;
+/// Measures the capacity of a design, without its own faults. The error says why it has none.
+pub fn run(
+    scenario: &Scenario,
+    options: Options,
+    environment: &Environment,
+) -> Result<Report, String> {
+    let mut search = Search::new(scenario, options)?;
     let task = environment.progress.spinner("measuring capacity");
 
     let Ok(()) = parallel::drive(&mut search, environment.threads, |search| {
@@ -35,49 +25,46 @@ pub fn run(request: &Request, environment: &Environment) -> Result<Report, Strin
     });
 
     let found = search.report().clone();
-    found.error.clone().map_or(Ok(Report { found }), Err)
+    found.error.clone().map_or(Ok(found), Err)
 }
 
-impl Report {
-    /// Goodput and p99 against load, as an SVG document; `None` if no load holds.
-    pub fn svg(&self, palette: &Palette) -> Option<String> {
-        export::capacity::plot(&self.found).map(|plot| plot.document(PLOT_WIDTH, palette))
-    }
+/// Goodput and p99 against load, as an SVG document; `None` if no load holds.
+pub fn svg(found: &Report, palette: &Palette) -> Option<String> {
+    export::capacity::plot(found).map(|plot| plot.document(PLOT_WIDTH, palette))
+}
 
-    /// The limit with all nodes up, those with a replica and a zone down, and the recovery from a burst.
-    pub fn rows(&self) -> Vec<Value> {
-        let found = &self.found;
-        let unrelated = found.unrelated.iter().map(|promise| {
-            json!({"property": promise.property, "name": promise.name, "load": load(promise.load)})
-        });
-        let mut rows = vec![json!({
-            "type": "capacity",
-            "today": load(found.today),
-            "assumed": found.assumed.iter().map(|aspect| aspect.word()).collect::<Value>(),
-            "placeholders": found.placeholders,
-            "holds_today": found.holds_today(),
-            "limit": found.limit.as_ref().map(limit),
-            "broken_without_overload": unrelated.collect::<Value>(),
-            "text": found.sentences(),
-            "remarks": found.remarks.iter().map(ToString::to_string).collect::<Value>(),
-            "runs": found.runs,
-            "records": found.records,
-        })];
+/// The JSON output: the limit with all nodes up, those with a replica and a zone down, and the recovery from a burst.
+pub fn rows(found: &Report) -> Vec<Value> {
+    let unrelated = found.unrelated.iter().map(|promise| {
+        json!({"property": promise.property, "name": promise.name, "load": load(promise.load)})
+    });
+    let mut rows = vec![json!({
+        "type": "capacity",
+        "today": load(found.today),
+        "assumed": found.assumed.iter().map(|aspect| aspect.word()).collect::<Value>(),
+        "placeholders": found.placeholders,
+        "holds_today": found.holds_today(),
+        "limit": found.limit.as_ref().map(limit),
+        "broken_without_overload": unrelated.collect::<Value>(),
+        "text": found.sentences(),
+        "remarks": found.remarks.iter().map(ToString::to_string).collect::<Value>(),
+        "runs": found.runs,
+        "records": found.records,
+    })];
 
-        rows.extend(found.replica.as_ref().map(|found| degraded("replica", found)));
-        rows.extend(found.zone.as_ref().map(|found| degraded("zone", found)));
-        rows.extend(found.burst.as_ref().map(|burst| {
-            json!({
-                "type": "burst",
-                "peak": load(burst.peak),
-                "length": burst.length.0,
-                "allowance": burst.allowance.map(|allowance| allowance.0),
-                "recovers": burst.recovers.map(load),
-                "stuck": burst.stuck.map(load),
-            })
-        }));
-        rows
-    }
+    rows.extend(found.replica.as_ref().map(|found| degraded("replica", found)));
+    rows.extend(found.zone.as_ref().map(|found| degraded("zone", found)));
+    rows.extend(found.burst.as_ref().map(|burst| {
+        json!({
+            "type": "burst",
+            "peak": load(burst.peak),
+            "length": burst.length.0,
+            "allowance": burst.allowance.map(|allowance| allowance.0),
+            "recovers": burst.recovers.map(load),
+            "stuck": burst.stuck.map(load),
+        })
+    }));
+    rows
 }
 
 fn from_thousandths(thousandths: u64) -> f64 {

@@ -5,12 +5,11 @@ use super::call::{Call, threads};
 use super::subject::Subject;
 use crate::commands::capacity::plain;
 use crate::context::{Context, Failure};
-use operations::capacity::{Options, Request, run};
+use operations::capacity::{Options, run};
 
 pub fn capacity(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     let scenario = Subject::read(call, cx)?.scenario;
-    let request = Request { scenario: &scenario, options: Options::default() };
-    let report = run(&request, &cx.environment(threads()))?.found;
+    let report = run(&scenario, Options::default(), &cx.environment(threads()))?;
 
     Ok(Answer::new(plain(&report)).next(match report.holds_today() {
         _ if !report.placeholders.is_empty() => {

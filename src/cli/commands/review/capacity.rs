@@ -3,7 +3,7 @@
 use super::args::Args;
 use crate::context::{Context, Failure};
 use crate::json;
-use operations::capacity::Report;
+use operations::capacity::{Report, rows};
 use run::syntax::shown;
 
 /// A design whose capacity cannot be measured gets a sentence, and its review does not fail.
@@ -13,17 +13,14 @@ pub fn print(
     cx: &mut Context,
 ) -> Result<(), Failure> {
     let (headline, lines) = match report {
-        Ok(report) => (report.found.headline().unwrap_or_default(), sentences(&report.found)),
+        Ok(report) => (report.headline().unwrap_or_default(), sentences(report)),
         Err(reason) => {
             ("Capacity: not measured".into(), vec![format!("{}.", reason.trim_end_matches('.'))])
         }
     };
 
     if args.json {
-        report
-            .iter()
-            .flat_map(|report| report.rows())
-            .try_for_each(|row| json::line(cx.out, &row))?;
+        report.iter().flat_map(rows).try_for_each(|row| json::line(cx.out, &row))?;
     } else {
         writeln!(cx.out, "\n{headline}")?;
         lines.iter().try_for_each(|line| writeln!(cx.out, "{}", shown(line)))?;
@@ -31,7 +28,7 @@ pub fn print(
     Ok(())
 }
 
-fn sentences(found: &review::capacity::Report) -> Vec<String> {
+fn sentences(found: &Report) -> Vec<String> {
     let mut lines = found.sentences();
     lines.extend(found.remarks.iter().map(ToString::to_string));
     lines.push("faultline capacity measures this with longer runs, and plots it.".into());

@@ -37,7 +37,7 @@ pub fn print(
     cx: &mut Context,
 ) -> Result<(), Failure> {
     let capacity = match measured {
-        Some(Ok(measured)) => Ok(&measured.found),
+        Some(Ok(measured)) => Ok(measured),
         Some(Err(reason)) => Err(reason.as_str()),
         None => Err("This review skipped it"),
     };

@@ -209,10 +209,9 @@ impl Report {
             .map_or(0, |design| design.blocks.len())
             .clamp(FEW_BLOCKS, MANY_BLOCKS);
         options.run_records = options.run_records / SHORTER / MANY_BLOCKS as u32 * blocks as u32;
-        let request = capacity::Request { scenario, options };
-        let mut measured = crash::catch(|| capacity::run(&request, environment))??;
-        measured.found = measured.found.agreeing_with(&self.table);
-        self.findings.add_capacity(&self.table, &measured.found);
+        let measured = crash::catch(|| capacity::run(scenario, options, environment))??;
+        let measured = measured.agreeing_with(&self.table);
+        self.findings.add_capacity(&self.table, &measured);
         Ok(measured)
     }
 

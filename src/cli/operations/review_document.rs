@@ -3,6 +3,7 @@
 use export::report::{Document, still};
 use review::decision_table::DecisionTable;
 use review::faults::Cell;
+use review::fix::Search;
 use review::report::{self, Results};
 use scenario::Scenario;
 
@@ -72,10 +73,16 @@ fn repairs(
         }
 
         // A search that fails costs its finding the repair, and not the reader the document.
-        let request = fix::Request { scenario, options };
-        let search = || match wanted.is_none() && records >= REPAIR_RECORDS {
-            true => fix::advice(&request, environment),
-            false => fix::first(&request, Some(&reviewed.table), environment),
+        let search = || {
+            let mut search = Search::new(scenario, options)?;
+            if wanted.is_none() && records >= REPAIR_RECORDS {
+                search.pause_at_advice(true);
+            } else {
+                // The review of the same design saves runs.
+                search.pause_at_first(true);
+                search = search.with_review(&reviewed.table);
+            }
+            fix::watch(search, environment, &mut |_| {})
         };
         let mut found = review::fix::Report::default();
         match crash::catch(search).and_then(|result| result) {

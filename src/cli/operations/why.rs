@@ -9,7 +9,7 @@ use language::promises::PromiseId;
 use pattern::architecture::Architecture;
 use review::sequence::Follower;
 use review::why::waterfall::Row;
-use review::why::{self, Mechanism};
+use review::why::{self};
 use scenario::Scenario;
 use search::shard::Shard;
 use serde::{Serialize, Serializer};
@@ -198,6 +198,20 @@ impl Explainer<'_> {
             followed.map(|request| self.trace(&explanation.scenario, request, end)).transpose()?;
 
         let steps = explanation.chain.steps.into_iter().zip(explanation.mechanisms);
+        let steps = steps.map(|(step, mechanism)| Step {
+            at: step.at,
+            mechanism: mechanism.name(),
+            block: self.block(step.block),
+            edge: self.edge(step.edge),
+            text: step.text,
+            detail: step.detail,
+        });
+        let cause_tests = explanation.cause_tests.into_iter().map(|test| CauseTest {
+            mechanism: test.mechanism.name(),
+            block: self.block(test.block),
+            change: test.change,
+            broken: test.broken.map(Time::micros),
+        });
         Ok(Some(Chain {
             property: self.ids[property],
             name: explanation.broken,
@@ -206,37 +220,17 @@ impl Explainer<'_> {
             symptom: explanation.symptom,
             cause: explanation.chain.cause,
             request: explanation.request,
-            steps: steps.map(|(step, mechanism)| self.step(step, mechanism)).collect(),
+            steps: steps.collect(),
             faults: explanation.faults,
             test: explanation.test.map(|test| Counterfactual {
                 without: test.without,
                 broken: test.broken.iter().map(|at| at.map(Time::micros)).collect(),
             }),
             cause_step: explanation.cause_step,
-            cause_tests: explanation.cause_tests.into_iter().map(|test| self.test(test)).collect(),
+            cause_tests: cause_tests.collect(),
             sustained: explanation.is_sustained,
             trace,
         }))
-    }
-
-    fn test(&self, test: why::CauseTest) -> CauseTest {
-        CauseTest {
-            mechanism: test.mechanism.name(),
-            block: self.block(test.block),
-            change: test.change,
-            broken: test.broken.map(Time::micros),
-        }
-    }
-
-    fn step(&self, step: why::Step, mechanism: Mechanism) -> Step {
-        Step {
-            at: step.at,
-            mechanism: mechanism.name(),
-            block: self.block(step.block),
-            edge: self.edge(step.edge),
-            text: step.text,
-            detail: step.detail,
-        }
     }
 
     /// Follows a request that was sent before a time.

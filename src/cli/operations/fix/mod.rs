@@ -56,24 +56,6 @@ pub fn run(request: &Request, environment: &Environment) -> Result<Report, Strin
     watch(Search::new(request.scenario, request.options)?, environment, &mut |_| {})
 }
 
-/// Searches up to the first repair, without its range. A review of the same design saves runs.
-pub fn first(
-    request: &Request,
-    review: Option<&Table>,
-    environment: &Environment,
-) -> Result<Report, String> {
-    let mut search = Search::new(request.scenario, request.options)?;
-    search.pause_at_first(true);
-    watch(review.into_iter().fold(search, Search::with_review), environment, &mut |_| {})
-}
-
-/// Finds the cure in words, and tries no edit.
-pub(crate) fn advice(request: &Request, environment: &Environment) -> Result<Report, String> {
-    let mut search = Search::new(request.scenario, request.options)?;
-    search.pause_at_advice(true);
-    watch(search, environment, &mut |_| {})
-}
-
 /// Reviews a design as far as needed, and begins the search for one of its findings. Also returns the fault of that finding, in words.
 pub fn search_for_finding(
     request: &Request,

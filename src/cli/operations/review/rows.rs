@@ -6,6 +6,7 @@ use review::findings::{Finding, Findings, Folded, Ruling, Weakness};
 use review::guesses::{Choice, Question};
 use scenario::Scenario;
 use serde::{Serialize, Serializer};
+use serde_json::{Value, json};
 
 /// The runs without any fault, with one, or with a pair.
 #[derive(Serialize)]
@@ -127,7 +128,7 @@ pub struct Summary<'a> {
     weaknesses: usize,
     open: usize,
     unmatched: Vec<String>,
-    questions: Vec<QuestionRow>,
+    questions: Vec<Value>,
     survives: &'a [String],
     rides_out: &'a [String],
     unchecked: &'a [String],
@@ -137,25 +138,9 @@ pub struct Summary<'a> {
 }
 
 /// A question, with answers as `--answer` takes them.
-#[derive(Serialize)]
-struct QuestionRow {
-    text: String,
-    effect: String,
-    choices: Vec<ChoiceRow>,
-}
-
-#[derive(Serialize)]
-struct ChoiceRow {
-    label: String,
-    answer: String,
-}
-
-impl From<&Question> for QuestionRow {
-    fn from(question: &Question) -> QuestionRow {
-        let Question { text, effect, choices } = question.clone();
-        let row = |Choice { label, answer }| ChoiceRow { label, answer: answer.to_string() };
-        QuestionRow { text, effect, choices: choices.into_iter().map(row).collect() }
-    }
+fn question_row(Question { text, effect, choices }: &Question) -> Value {
+    let row = |choice: &Choice| json!({"label": choice.label, "answer": choice.answer.to_string()});
+    json!({"text": text, "effect": effect, "choices": choices.iter().map(row).collect::<Value>()})
 }
 
 impl Experiment {
@@ -271,7 +256,7 @@ impl<'a> Summary<'a> {
             unmatched: findings.unmatched(),
             nothing_ran: findings.nothing_ran,
             caveat: findings.caveat.as_deref(),
-            questions: findings.questions.iter().map(QuestionRow::from).collect(),
+            questions: findings.questions.iter().map(question_row).collect(),
             survives: &findings.survives,
             rides_out: &findings.rides_out,
             unchecked: &findings.unchecked,

@@ -5,7 +5,7 @@ use serde::Serialize;
 use std::io::{self, Write};
 
 /// Writes any value.
-pub(crate) fn value(out: &mut dyn Write, value: &(impl Serialize + ?Sized)) -> io::Result<()> {
+pub fn value(out: &mut dyn Write, value: &(impl Serialize + ?Sized)) -> io::Result<()> {
     Ok(serde_json::to_writer(out, value)?)
 }
 
@@ -43,15 +43,10 @@ pub fn row(
     line(out, |row| row.text("type", kind).and_then(|()| body(row)))
 }
 
-/// Writes a string.
-pub fn text(out: &mut dyn Write, text: &str) -> io::Result<()> {
-    value(out, text)
-}
-
 impl Object<'_> {
     /// Writes a field with a string.
     pub fn text(&mut self, name: &str, value: &str) -> io::Result<()> {
-        text(self.field(name)?, value)
+        self.value(name, value)
     }
 
     /// Writes a field with a number.
@@ -107,7 +102,7 @@ impl Object<'_> {
             self.out.write_all(b",")?;
         }
         self.empty = false;
-        text(self.out, name)?;
+        value(self.out, name)?;
         self.out.write_all(b":")?;
         Ok(self.out)
     }

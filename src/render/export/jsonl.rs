@@ -117,7 +117,7 @@ pub fn assessment(row: &mut json::Object, it: &Assessment, names: &Names) -> io:
     row.text("result", it.result.name())?;
     row.value("reason", it.reason.as_deref())?;
     let nodes = it.violation.as_ref().map(|it| it.nodes.as_slice()).unwrap_or_default();
-    row.array("nodes", nodes, |out, id| json::text(out, names.of(*id)))?;
+    row.array("nodes", nodes, |out, id| json::value(out, names.of(*id)))?;
     row.value("weak_configuration", it.is_weak_configuration)
 }
 
@@ -131,7 +131,7 @@ fn end(out: &mut dyn Write, excerpt: &Excerpt) -> io::Result<()> {
         row.text("digest", &state.digest)?;
         row.value("awaited", goal.map(|goal| goal.awaited.as_str()))?;
         row.value("reached", goal.and_then(|goal| goal.reached).map(|id| id.0))?;
-        row.array("remarks", sim.remarks(), |out, remark| json::text(out, remark))?;
+        row.array("remarks", sim.remarks(), |out, remark| json::value(out, remark))?;
         row.value("idle", IdleRow::all(sim, excerpt.scenario))?;
         if let Some(report) = observer::observe(sim) {
             row.value("clients", report)?;

@@ -72,16 +72,13 @@ fn write_changes(changes: &Table, page: Option<&str>, out: &mut dyn Write) -> io
         let offer = changes.offer.as_ref().filter(|offer| offer.row == index);
         json::row(out, "change", |line| {
             line.text("label", &row.label)?;
-            line.objects(
-                "cells",
-                changes.columns.iter().zip(&row.cells),
-                |fields, (column, cell)| {
-                    fields.text("column", column)?;
-                    fields.text("text", &cell.text)?;
-                    fields.value("value", cell.value)?;
-                    fields.value("differs", cell.differs)
-                },
-            )?;
+            let cells = changes.columns.iter().zip(&row.cells);
+            line.objects("cells", cells, |fields, (column, cell)| {
+                fields.text("column", column)?;
+                fields.text("text", &cell.text)?;
+                fields.value("value", cell.value)?;
+                fields.value("differs", cell.differs)
+            })?;
             line.value("offer", offer.map(|offer| &*offer.sentence))?;
             line.value("link", link.as_deref())
         })?;

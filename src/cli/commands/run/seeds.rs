@@ -216,15 +216,12 @@ fn write_run(run: &SeedRun, results: &[PropertyResult], out: &mut dyn Write) -> 
     json::row(out, "run", |row| {
         row.number("seed", run.seed)?;
         row.number("at", run.at.0)?;
-        row.objects(
-            "properties",
-            run.properties.iter().zip(results),
-            |row, (property, result)| {
-                row.text("id", property.id)?;
-                row.text("standing", property.standing.word())?;
-                row.text("result", result.name())
-            },
-        )?;
+        let properties = run.properties.iter().zip(results);
+        row.objects("properties", properties, |row, (property, result)| {
+            row.text("id", property.id)?;
+            row.text("standing", property.standing.word())?;
+            row.text("result", result.name())
+        })?;
         row.objects("figures", &run.figures, |row, figure| {
             row.text("what", &figure.name.key)?;
             row.text("unit", figure.unit.word())?;

@@ -213,7 +213,7 @@ fn write_details(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
         fields.text("id", &story.id)?;
         fields.text("title", story.title())
     })?;
-    pattern.array("survives", entry.info.tolerates, |out, fault| json::text(out, fault.name()))?;
+    pattern.array("survives", entry.info.tolerates, |out, fault| json::value(out, fault.name()))?;
     pattern.objects("inputs", entry.inputs, |fields, input| {
         fields.text("example", input.example)?;
         fields.text("help", input.help)
@@ -221,7 +221,7 @@ fn write_details(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
     pattern.objects("roles", entry.info.roles, |fields, role| {
         fields.text("name", role.name)?;
         fields.text("prefix", role.prefix)?;
-        fields.array("states", role.diagram.states, |out, state| json::text(out, state.name))
+        fields.array("states", role.diagram.states, |out, state| json::value(out, state.name))
     })?;
     pattern.objects("messages", entry.info.messages, |fields, kind| {
         fields.text("name", kind.name)?;

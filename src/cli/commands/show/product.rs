@@ -109,9 +109,9 @@ pub fn write_fields(object: &mut json::Object, profile: &Profile) -> io::Result<
         row.text("freedom", control.freedom.word())?;
         row.value("name", Some(control.bare_name()).filter(|name| !name.is_empty()))?;
         row.text("note", &note(control))?;
-        row.array("example", &lines, |out, line| json::text(out, line))?;
+        row.array("example", &lines, |out, line| json::value(out, line))?;
         row.value("apply", control.recipe.as_ref().map(|recipe| recipe.apply))?;
         row.text("source", control.source)
     })?;
-    object.array("differences", &profile.differences, |out, difference| json::text(out, difference))
+    object.value("differences", &profile.differences)
 }

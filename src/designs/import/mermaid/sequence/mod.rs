@@ -310,7 +310,12 @@ impl Reader {
 
     fn message(&mut self, number: usize, line: &str) -> Option<()> {
         let (from, arrow, to, text) = message(line)?;
-        let (from, to) = (self.sketch.node(from), self.sketch.node(to));
+        let from = self.sketch.node(from);
+        // A status for an unknown name is meant for the client, as when `Customer` is once called `Client`.
+        let is_stray = self.sketch.find(to).is_none() && wording::begins_with_status(text);
+        let client =
+            messages(&self.items).next().map(|it| it.from).filter(|it| is_stray && *it != from);
+        let to = client.unwrap_or_else(|| self.sketch.node(to));
         let message = Message {
             line: number,
             from,

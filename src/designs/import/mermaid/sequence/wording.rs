@@ -107,13 +107,13 @@ fn outcome_of_phrase(text: &str) -> Option<Outcome> {
         Some(Outcome::Success)
     } else if is_negated(&|word| has_word(word, "ok success successful succeed")) {
         Some(Outcome::Error)
-    } else if is_rejection(&phrases) && !has_word(text, "retries retry attempt")
+    } else if is_rejection(&phrases)
         || is_negated(&|word| has_word(word, SUCCESSES) || has_word(word, "exist enough"))
         || begins_with(text, "no") && has_word(text, "available found")
         || is_error(text) && has_word_prefix(text, CHECKS)
     {
         Some(Outcome::Rejection)
-    } else if is_error(text) || is_rejection(text) || has_any(FOREIGN_ERRORS) {
+    } else if is_error(text) || has_any(FOREIGN_ERRORS) {
         Some(Outcome::Error)
     } else {
         (has_word(text, SUCCESSES) || has_any("成功 성공 успе sucesso exito"))
@@ -140,6 +140,12 @@ pub fn outcome_of_response(text: &str) -> Option<Outcome> {
 /// Whether a condition says that something does not exist.
 pub fn is_absence(text: &str) -> bool {
     has_word(text, "missing") || has_word(text, NEGATIONS) && has_word(text, "found exist")
+}
+
+/// Whether a condition says only that something has failed, as `job fails` does.
+pub fn is_vague(text: &str) -> bool {
+    let is_filler = |word: &str| has_word(word, "job task processing execution any step on");
+    split(text).iter().all(|word| is_filler(word) || has_word_prefix(word, ERRORS))
 }
 
 pub fn is_request(text: &str) -> bool {
@@ -226,6 +232,7 @@ pub fn discards(text: &str) -> bool {
 pub fn is_publication(text: &str) -> bool {
     has_word(text, "enqueue requeue lpush rpush xadd publish produce")
         || has_word(text, "add push queue dispatch submit send emit") && has_word(text, JOBS)
+        || begins_with(text, "add push") && has_word(text, "queue")
 }
 
 /// Whether a message takes something from a queue.

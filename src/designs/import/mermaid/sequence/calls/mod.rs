@@ -266,7 +266,11 @@ impl<'a> Walker<'a, '_> {
     fn notifies(&self, own: usize, client: usize) -> bool {
         let is_request = |at: &usize| self.frames[*at].message.is_some_and(|it| it.from == client);
         let is_answered = |at: usize| self.state.responded.contains(&at) || self.will_respond(at);
-        self.waiting(own).find(is_request).is_none_or(|at| at != own && is_answered(at))
+        let title = self.graph.title(self.frames[own].component);
+        let is_messenger = has_word(&title, "notification notify email mail sms");
+        self.waiting(own)
+            .find(is_request)
+            .is_none_or(|at| at != own && (is_answered(at) || is_messenger))
     }
 
     /// The caller of a frame, and those that wait behind it.
@@ -341,10 +345,14 @@ impl<'a> Walker<'a, '_> {
             _ if distance.is_none() || !is_open => false,
             _ if is_dotted => true,
             _ if is_async && !is_awaited => false,
-            // A solid arrow back is a call only if a clear response to it, or to the first call, is still to come.
-            _ => !self.exchange(message).next().is_some_and(|next| {
-                next.is_dotted || next.from == from && wording::is_response(&next.text)
-            }),
+            // A solid arrow back is a call if its sender has more to say, or has made such calls already.
+            _ => {
+                !self.frames.iter().any(|it| it.caller == Some(own) && it.component == to)
+                    && !self
+                        .exchange(message)
+                        .next()
+                        .is_some_and(|next| next.is_dotted || next.from == from)
+            }
         }
     }
 

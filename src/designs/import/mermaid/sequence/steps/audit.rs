@@ -23,6 +23,8 @@ const DISCARDED: &str = "These refusals drop the event, and publish no dead lett
 const SECOND: &str = "These messages follow a response, and are taken for a part of it";
 const OVERTAKING: &str = "These responses do not wait for the last call to their sender";
 const FAILED: &str = "The design answers with an error in place of these responses";
+const ENDED: &str =
+    "These calls are drawn below an error branch, but a request that takes it ends before them";
 const EARLY: &str = "These calls are made earlier than they are drawn";
 const LATE: &str = "These calls are drawn after the response, but it waits for them";
 const NARROWED: &str = "These calls are drawn after a choice, but follow only one branch";
@@ -220,7 +222,8 @@ impl<'a> Builder<'a> {
                 // Words such as `report success` also begin calls, so only the caller itself is surely answered.
                 let is_direct = frame.message.is_some_and(|call| call.from == message.to);
                 let is_plain = message.is_dotted
-                    || matches!(to, Kind::Load | Kind::Broker)
+                    || to == Kind::Broker
+                    || to == Kind::Load && (is_direct || message.seems_response())
                     || is_direct && (message.seems_response() || from.is_passive());
                 if from != Kind::Load && (is_late || !is_plain) {
                     self.note(if is_late { SECOND } else { SOLID }, self.cite(message));
@@ -290,6 +293,12 @@ impl<'a> Builder<'a> {
             if recovers { None } else { caller(at) }
         });
         let failing = Vec::from_iter(failing.take(MAX_DEPTH));
+        let has_failed =
+            |sender: usize| failing.iter().any(|at| self.frames[*at].component == sender);
+        let skipped = later.iter().find(|it| has_failed(it.from) && !it.seems_response());
+        if let Some(call) = skipped.filter(|_| branch.outcome() >= Outcome::Error) {
+            self.note(ENDED, format!("{} after {}", self.cite(call), quoted(&branch.label)));
+        }
         let answer = |asker: usize| {
             let is_answer = |message: &&Message| {
                 let answers = |at: &usize| message.from == self.frames[*at].component;
@@ -300,7 +309,10 @@ impl<'a> Builder<'a> {
         };
         let (response, is_later) = failing.iter().rev().find_map(|at| answer(caller(*at)?))?;
         // Within the branch, a response that says nothing stands for the error.
-        let is_lost = response.outcome().map_or(is_later, |it| it == Outcome::Success);
+        let is_refusal = wording::status(&response.text) == Some(Outcome::Rejection)
+            && branch.outcome() >= Outcome::Error;
+        let is_lost =
+            is_refusal || response.outcome().map_or(is_later, |it| it == Outcome::Success);
         let item = format!("{} after {}", self.cite(response), quoted(&branch.label));
         is_lost.then(|| self.note(FAILED, item))
     }

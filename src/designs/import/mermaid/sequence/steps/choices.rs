@@ -156,6 +156,17 @@ impl<'a> Builder<'a> {
         if is_failure { Act::Fail } else { Act::Reject }
     }
 
+    fn callers(&self, frame: &Frame) -> impl Iterator<Item = usize> {
+        std::iter::successors(frame.caller, |at| self.frames[*at].caller)
+    }
+
+    /// Whether a caller of a frame makes calls in a branch. It then decides a refusal, which a `try` would take for an error.
+    fn is_reacted_to(&self, branch: &Branch, frame: &Frame) -> bool {
+        let inside =
+            self.frames.iter().filter(|it| it.path.iter().any(|own| own.1.id == branch.id));
+        inside.filter_map(|it| it.caller).any(|at| self.callers(frame).any(|own| own == at))
+    }
+
     fn callees(&self, nodes: &[Node]) -> impl Iterator<Item = &Frame<'a>> {
         nodes.iter().filter_map(|node| match node {
             Node::Call { frame, .. } => Some(&self.frames[*frame]),
@@ -233,7 +244,7 @@ impl<'a> Builder<'a> {
             let mut callees = steps[at].own_calls().iter().filter_map(|call| call.frame);
             callees.any(|callee| self.frames[callee].interrupted.is_some())
         };
-        candidates.retain(|at| culprit.is_some() || !is_sent(*at) && !is_report(*at));
+        candidates.retain(|at| culprit.is_some() || !is_sent(*at));
         let tried = |at: usize| match &steps[at].act {
             Act::Try { body, .. } => targets_of(body),
             _ => targets_of(&steps[at..=at]),
@@ -264,6 +275,7 @@ impl<'a> Builder<'a> {
                 kind => !kind.is_passive(),
             };
             !matches!(steps[*at].act, Act::Send(_))
+                && !is_report(*at)
                 && (*at < start
                     || lane.outcome == Outcome::Outage
                     || tried(*at).iter().any(can_fail))
@@ -288,9 +300,9 @@ impl<'a> Builder<'a> {
         let is_optional = lanes.len() == 1 && !is_critical
             || !scope.is_handler && lanes.iter().all(|lane| lane.outcome != Outcome::Success);
         let has_errors = lanes.iter().any(|lane| lane.outcome >= Outcome::Error);
-        let is_leaf = !parts.iter().any(|nodes| has_calls(nodes))
-            && targets_of(steps).is_empty()
-            && scope.frame.caller.is_some();
+        let is_idle = !parts.iter().any(|nodes| has_calls(nodes)) && scope.frame.caller.is_some();
+        let is_leaf = is_idle && targets_of(steps).is_empty();
+        let only_answers = is_idle && scope.is_last;
         // Some errors are no failure of this frame: they tell kinds of an earlier one apart, or start an uncalled job.
         let usual = Vec::from_iter(lanes.iter().filter(|lane| lane.outcome == Outcome::Success));
         let can_blame = !targets_of(steps).is_empty() || usual.iter().any(|it| has_calls(it.nodes));
@@ -319,7 +331,12 @@ impl<'a> Builder<'a> {
             let is_elsewhere = is_silent && scope.frame.is_awaited && is_unheard;
             if lane.outcome == Outcome::Success || is_provoked && decision.is_none() {
                 by_chance.push(lane);
-            } else if is_relay && (decision.is_some() || is_leaf && has_errors) || is_elsewhere {
+            } else if is_relay && (decision.is_some() || is_leaf && has_errors)
+                || is_elsewhere
+                || only_answers
+                    && lane.outcome == Outcome::Rejection
+                    && self.is_reacted_to(lane.branch, scope.frame)
+            {
                 // Its caller or its callee decides.
             } else if !is_foreign && (is_raised || is_error && decision.is_none()) {
                 by_failure.push((self.culprit(&mut lane, &called), lane));
@@ -356,6 +373,15 @@ impl<'a> Builder<'a> {
             if !is_drawn {
                 steps.insert(at, self.own_work(scope.frame.component));
             }
+            // An error that is about no call in particular can come from any in the usual branch.
+            let is_vague = |lane: &Lane| {
+                wording::is_vague(&lane.branch.label) && !matches!(lane.nodes, [Node::Heard(_), ..])
+            };
+            if is_drawn && at >= start && handlers.is_empty() && lanes.iter().all(is_vague) {
+                let usual = Step::group(steps.split_off(start));
+                steps.push(usual);
+                at = start;
+            }
             let call = steps[at].calls()[0];
             let callee = call.target.component;
             let cited = call.frame.and_then(|at| self.frames[at].message);
@@ -373,11 +399,10 @@ impl<'a> Builder<'a> {
                     self.set_timeout(scope.frame, callee, &lane.branch.label);
                 }
                 self.decide(lane, scope, &handler);
-                let mut callers =
-                    std::iter::successors(scope.frame.caller, |at| self.frames[*at].caller);
                 let is_retrier = |frame: &Frame| lane.branch.retrier == Some(frame.component);
                 let retries = is_retrier(scope.frame)
-                    || is_first && !callers.any(|at| is_retrier(&self.frames[at]));
+                    || is_first
+                        && !self.callers(scope.frame).any(|at| is_retrier(&self.frames[at]));
                 let label = Some(&lane.branch.label).filter(|it| wording::asks_for_retry(it));
                 if let Some(text) = lane.branch.retry.as_ref().or(label).filter(|_| retries) {
                     self.set_retries(scope, call.target, text);
@@ -460,7 +485,8 @@ impl<'a> Builder<'a> {
             let label = quoted(&lane.branch.label);
             let exit = exit(self, lane);
             let is_guard = !is_usual(lane) && exit.is_some();
-            let mut branch = Alternative { label, is_guard, ..Alternative::default() };
+            let nth = fragment.branches.element_offset(lane.branch).unwrap_or(0);
+            let mut branch = Alternative { nth, label, is_guard, ..Alternative::default() };
             branch.weight = if is_usual(lane) { weight } else { EXCEPTIONS };
             if is_usual(lane) && usual == 1 && rare == 0 && lane.outcome == Outcome::Success {
                 branch.inline = Some(lane.nodes);
@@ -485,6 +511,8 @@ impl<'a> Builder<'a> {
 /// A branch that is taken by chance.
 #[derive(Default)]
 struct Alternative<'a> {
+    /// Its place in its fragment.
+    nth: usize,
     weight: u32,
     label: String,
     steps: Vec<Step>,
@@ -505,8 +533,8 @@ impl Alternative<'_> {
 /// A step for each alternative of a shared choice.
 fn cases(branches: Vec<Alternative>) -> impl Iterator<Item = Step> {
     let share = Ppm(Ppm::ONE.0 / branches.len() as u32);
-    let used = branches.into_iter().enumerate().filter(|(_, branch)| !branch.steps.is_empty());
-    used.map(move |(nth, branch)| Step { share, case: Some(nth), ..Step::group(branch.steps) })
+    let used = branches.into_iter().filter(|branch| !branch.steps.is_empty());
+    used.map(move |branch| Step { share, case: Some(branch.nth), ..Step::group(branch.steps) })
 }
 
 /// The step that takes exactly one of some alternatives, unless all are empty.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use kernel::action::Ppm;
 
-use super::{Fragment, Frame, Node, Operator, Outcome, has_calls, quoted};
+use super::{Fragment, Frame, Node, Operator, Outcome, has_calls, quoted, response};
 use crate::graph::{Act, Step};
 
 /// A choice in which several frames of one request make calls.
@@ -18,16 +18,18 @@ pub struct SharedChoice<'a> {
 impl<'a> SharedChoice<'a> {
     /// The first one, since a request has only one value.
     pub fn find(frames: &[Frame<'a>]) -> Option<Self> {
-        let mut choices: BTreeMap<usize, Vec<SharedChoice>> = BTreeMap::new();
+        let mut choices: BTreeMap<usize, Vec<Option<Self>>> = BTreeMap::new();
         for (at, frame) in frames.iter().enumerate() {
             let root = std::iter::successors(Some(at), |at| origin(frames, *at)).last()?;
-            for fragment in plain_choices(&frame.nodes) {
-                choices.entry(fragment.branches[0].id).or_default().push(Self { fragment, root });
+            for (fragment, is_plain) in fragments(&frame.nodes) {
+                let choice = is_plain.then_some(Self { fragment, root });
+                choices.entry(fragment.branches[0].id).or_default().push(choice);
             }
         }
-        let is_shared =
-            |all: &Vec<Self>| all.len() > 1 && all.iter().all(|it| it.root == all[0].root);
-        Some(choices.into_values().find(is_shared)?[0])
+        let parts = choices.into_values().filter_map(Option::<Vec<Self>>::from_iter);
+        let mut shared =
+            parts.filter(|all| all.len() > 1 && all.iter().all(|it| it.root == all[0].root));
+        Some(shared.next()?[0])
     }
 
     /// The steps that give each branch the same chance. Without them, the value is 0.
@@ -47,15 +49,17 @@ fn origin(frames: &[Frame], at: usize) -> Option<usize> {
     frames[at].caller.or(frames[..at].iter().rposition(publishes)).filter(|_| !frames[at].is_outbox)
 }
 
-/// The choices without a bad branch in which some nodes make calls.
-fn plain_choices<'a>(nodes: &[Node<'a>]) -> Vec<&'a Fragment> {
+/// The fragments in which some nodes make calls, each with whether it is a choice in which they neither handle an error nor refuse.
+fn fragments<'a>(nodes: &[Node<'a>]) -> Vec<(&'a Fragment, bool)> {
     let mut choices = Vec::new();
     for node in nodes {
         let Node::Fragment(fragment, lanes) = node else { continue };
         let is_plain = fragment.operator == Operator::Choice
-            && fragment.branches.iter().all(|branch| branch.outcome() == Outcome::Success);
-        choices.extend((is_plain && lanes.iter().any(|it| has_calls(it))).then_some(*fragment));
-        choices.extend(lanes.iter().flat_map(|lane| plain_choices(lane)));
+            && fragment.branches.iter().zip(lanes).all(|(branch, lane)| {
+                branch.outcome() <= response(lane).map_or(Outcome::Rejection, |_| Outcome::Success)
+            });
+        choices.extend(lanes.iter().any(|it| has_calls(it)).then_some((*fragment, is_plain)));
+        choices.extend(lanes.iter().flat_map(|lane| fragments(lane)));
     }
     choices
 }

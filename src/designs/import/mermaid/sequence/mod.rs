@@ -184,7 +184,12 @@ impl Branch {
         let is_made_up = wording::is_absence(&self.label)
             && messages(&self.items).any(|it| !it.seems_response())
             && messages(&self.items).last().and_then(Message::outcome) <= Some(Outcome::Success);
-        match self.judged.or(outcome(&self.label)).or(drawn) {
+        // Whatever its label, a branch that ends with a status such as 409 is no success.
+        let last = self.items.last().and_then(Item::message).filter(|it| it.seems_response());
+        let ends_badly = last.is_some_and(|it| wording::is_complaint(&it.text));
+        let said = outcome(&self.label)
+            .map(|said| if ends_badly { said.max(Outcome::Rejection) } else { said });
+        match self.judged.or(said).or(drawn) {
             Some(Outcome::Rejection) if is_made_up => Outcome::Success,
             outcome => outcome.unwrap_or(Outcome::Success),
         }

@@ -70,10 +70,11 @@ fn outcomes(text: &str) -> impl Iterator<Item = Option<Outcome>> {
     parts.map(|part| status(part).or_else(|| part.split('(').find_map(outcome_of_phrase)))
 }
 
-/// The gravest thing that a condition says, if anything. A name such as `invoice.payment_failed` is data.
+/// The gravest thing that a condition says, if anything. A name such as `invoice.payment_failed` or `offline mode` is data.
 pub fn outcome(text: &str) -> Option<Outcome> {
     let is_name = text.trim_end_matches('.').contains('.') && !text.contains(' ');
-    outcomes(text).max().flatten().filter(|_| !is_name)
+    let is_mode = split(text).last().is_some_and(|word| word == "mode");
+    text.split(',').flat_map(outcomes).max().flatten().filter(|_| !is_name && !is_mode)
 }
 
 fn outcome_of_phrase(text: &str) -> Option<Outcome> {
@@ -135,6 +136,12 @@ pub fn outcome_of_response(text: &str) -> Option<Outcome> {
         && has_word_prefix(text, REVERSALS)
         && !has_word_prefix(text, ERRORS);
     (gravest == Outcome::Success || !is_either && !is_undone).then_some(gravest)
+}
+
+/// Whether a response is beyond doubt a refusal or an error.
+pub fn is_complaint(text: &str) -> bool {
+    (begins_with_status(text) || split(text).iter().take(2).any(|word| word == "error"))
+        && outcome_of_response(text) > Some(Outcome::Success)
 }
 
 /// Whether a condition says that something does not exist.

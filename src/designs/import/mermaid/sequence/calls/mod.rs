@@ -313,7 +313,8 @@ impl<'a> Walker<'a, '_> {
         let is_open = !self.state.responded.contains(&own);
         let is_awaited = self.frames[own].is_awaited;
         let is_worded = wording::is_response(text) || is_lost;
-        let is_report = wording::begins_with(text, "report notify update delete");
+        let is_report = wording::begins_with(text, "report notify update delete set")
+            && (distance > Some(0) || message.outcome() != Some(Outcome::Success) && !is_worded);
         match self.graph.kind(from) {
             Kind::Load => has_called && (is_dotted || wording::begins_with_status(text)),
             Kind::Broker if self.graph.kind(to) == Kind::Broker => has_called,
@@ -338,7 +339,7 @@ impl<'a> Walker<'a, '_> {
             {
                 false
             }
-            _ if !is_dotted && distance > Some(0) && is_report => false,
+            _ if !is_dotted && is_report => false,
             _ if is_worded || is_dotted && !is_async => {
                 distance.is_some() || has_called && is_dotted
             }

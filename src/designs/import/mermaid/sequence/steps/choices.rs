@@ -301,7 +301,7 @@ impl<'a> Builder<'a> {
             || !scope.is_handler && lanes.iter().all(|lane| lane.outcome != Outcome::Success);
         let has_errors = lanes.iter().any(|lane| lane.outcome >= Outcome::Error);
         let is_idle = !parts.iter().any(|nodes| has_calls(nodes)) && scope.frame.caller.is_some();
-        let is_leaf = is_idle && targets_of(steps).is_empty();
+        let is_leaf = is_idle && targets_of(steps).is_empty() && !scope.is_handler;
         let only_answers = is_idle && scope.is_last;
         // Some errors are no failure of this frame: they tell kinds of an earlier one apart, or start an uncalled job.
         let usual = Vec::from_iter(lanes.iter().filter(|lane| lane.outcome == Outcome::Success));
@@ -403,8 +403,15 @@ impl<'a> Builder<'a> {
                 let retries = is_retrier(scope.frame)
                     || is_first
                         && !self.callers(scope.frame).any(|at| is_retrier(&self.frames[at]));
+                // A retry after a response such as `202 queued` is not one that the caller waits for.
+                let is_deferred = response(lane.nodes).and_then(|it| wording::status(&it.text))
+                    == Some(Outcome::Success)
+                    && lane.branch.retrier.is_some()
+                    && !has_calls(lane.nodes);
                 let label = Some(&lane.branch.label).filter(|it| wording::asks_for_retry(it));
-                if let Some(text) = lane.branch.retry.as_ref().or(label).filter(|_| retries) {
+                if let Some(text) =
+                    lane.branch.retry.as_ref().or(label).filter(|_| retries && !is_deferred)
+                {
                     self.set_retries(scope, call.target, text);
                 }
                 lists.push(handler);

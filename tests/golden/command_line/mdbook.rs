@@ -86,7 +86,7 @@ fn real_mdbook_builds_a_book_and_its_sources_stay_untouched() {
     assert!(is_built && !log.contains("WARN"), "{log}");
     // `mdbook serve` builds again whenever one of these changes.
     assert!(files(&root.join("src")) == sources);
-    for (page, verdict) in [("a", "<strong>Violated at"), ("part/b", "<strong>No guarantee broken")]
+    for (page, verdict) in [("a", "<strong>Two leaders"), ("part/b", "<strong>No guarantee broken")]
     {
         let html = folder.read(&format!("book/{page}.html"));
         assert_eq!((pictures(&html).len(), html.matches(verdict).count()), (2, 1), "{page}");

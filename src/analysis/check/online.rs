@@ -421,17 +421,16 @@ impl<S: Clone + Ord> Object<S> {
             }
         }
         let asked = self.open.iter().find(|it| it.id == culprit);
-        let description = match asked {
-            Some(asked) => asked.operation.to_string(),
-            None => Operation::from(completed).to_string(),
-        };
+        let operation = asked.map_or_else(|| completed.into(), |asked| asked.operation.clone());
         let key = completed.call.key();
+        let description = match (&operation.call, &operation.outcome) {
+            (Call::Read, Outcome::Done(seen)) => format!("a read of {key} that returned {seen}"),
+            _ => format!("{operation} of {key}"),
+        };
         let mut blame: Vec<RecordId> =
             self.configurations.iter().filter_map(|(_, provenance)| provenance.last).collect();
         match asked {
-            Some(OpenOperation { operation: Operation { invoked, returned, .. }, .. }) => {
-                blame.extend([RecordId(*invoked), RecordId(*returned)]);
-            }
+            Some(_) => blame.extend([operation.invoked, operation.returned].map(RecordId)),
             None => blame.extend(
                 [Some(completed.invoked), completed.answer.as_ref().map(|it| it.0)]
                     .into_iter()
@@ -441,12 +440,9 @@ impl<S: Clone + Ord> Object<S> {
         by_key(&mut blame, |it| it.0.into());
         blame.dedup();
         let reason = match states.is_empty() {
-            true => format!("{description} of {key} was seen to take effect"),
+            true => format!("{description} was seen to take effect"),
             false => {
-                format!(
-                    "{description} of {key} is not linearizable: {key} was {}",
-                    states.join(" or ")
-                )
+                format!("{description} is not linearizable: {key} was {}", states.join(" or "))
             }
         };
         CheckFailure { why: reason, blame }

@@ -32,8 +32,8 @@ messages! {
     pub enum Message as Kind {
         /// A client asks for the lock of an account, and its balance.
         Lock(Tid), Wedge, Trying;
-        /// The account is locked for the transfer. Its balance stays the same until the client writes.
-        Locked(Tid, u32), Diamond, Good;
+        /// The account grants its lock, if locks are on. Its balance then stays the same until the client writes.
+        Balance(Tid, u32), Diamond, Good;
         /// The client writes the new balance, and releases the lock.
         Write(Tid, u32), Dart, Leading;
         /// The account has the new balance.
@@ -255,7 +255,7 @@ impl ClientState {
         let Context { disk, cx: effects, .. } = cx;
         let Some(transfer) = &mut disk.open else { return };
         match message {
-            Message::Locked(tid, balance) if tid == transfer.tid => {
+            Message::Balance(tid, balance) if tid == transfer.tid => {
                 // A duplicate of the response does not advance the transfer again.
                 let known = transfer.balances[transfer.side(account)].replace(balance);
                 if known.is_none() {
@@ -314,7 +314,7 @@ impl Account {
                 cx.send(client, Message::Written(tid));
             }
             // Responses are for clients.
-            Message::Locked(..) | Message::Written(_) => {}
+            Message::Balance(..) | Message::Written(_) => {}
         }
 
         // A free lock goes to the oldest request. Without the safeguard `locks` it stays free, so that two transfers
@@ -330,7 +330,7 @@ impl Account {
 }
 
 fn grant(Lock { tid, client }: Lock, cx: &mut Context) {
-    cx.send(client, Message::Locked(tid, cx.disk.balance.unwrap_or_default()));
+    cx.send(client, Message::Balance(tid, cx.disk.balance.unwrap_or_default()));
 }
 
 impl AccountState {

@@ -41,7 +41,7 @@ pub(super) fn disk(params: &Strong, disk: &Disk) -> NodeView {
 pub(super) fn message(_: &Strong, message: &Message) -> MessageView {
     match message {
         Message::Lock(tid) | Message::Written(tid) => MessageView::labelled(tid),
-        Message::Locked(tid, balance) | Message::Write(tid, balance) => {
+        Message::Balance(tid, balance) | Message::Write(tid, balance) => {
             MessageView::new(balance, &[("transfer", tid), ("balance", balance)])
         }
     }

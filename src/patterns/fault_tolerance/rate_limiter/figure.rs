@@ -86,8 +86,8 @@ impl Illustrator<Params> for Decisions {
         for (_, message) in step.sent() {
             let class = match message {
                 Message::Admitted(_) => {
-                    history.count_in_window(params, cluster, role, step.node);
-                    history.admit(params, role, now)
+                    let in_window = history.count_in_window(params, cluster, role, step.node);
+                    history.admit(params, role, now, in_window)
                 }
                 Message::Rejected(_) => REJECTED,
                 _ => continue,
@@ -126,8 +126,8 @@ impl Illustrator<Params> for Decisions {
 
 // What the figure remembers.
 impl History {
-    /// Adds a request that node `id` has admitted to the count of its window. Windows begin by the keeper's clock.
-    fn count_in_window(&mut self, params: &Params, cluster: &Cluster, role: u8, id: NodeId) {
+    /// Adds a request that node `id` has admitted to its window by the keeper's clock, and returns that window's count.
+    fn count_in_window(&mut self, params: &Params, cluster: &Cluster, role: u8, id: NodeId) -> u32 {
         let clock = cluster.clock(keeper(params, role));
         let mut start = cluster.now - Duration(clock.0 % params.window.0);
         if let Some(Node::Gateway(gateway)) = cluster.node(id) {
@@ -143,15 +143,17 @@ impl History {
         // A clock that drifts moves the start, so starts within half a window are the same window.
         let half = Duration(params.window.0 / 2);
         let index = self.windows.partition_point(|(earlier, _)| *earlier + half <= start);
-        match self.windows.get_mut(index).filter(|(known, _)| *known < start + half) {
-            Some((_, count)) => *count += 1,
-            None => self.windows.insert(index, (start, 1)),
+        if self.windows.get(index).is_none_or(|(known, _)| *known >= start + half) {
+            self.windows.insert(index, (start, 0));
         }
+        self.windows[index].1 += 1;
+        let (_, count) = self.windows[index];
         self.windows.drain(..self.windows.len().saturating_sub(WINDOWS as usize + 1));
+        count
     }
 
-    /// Notes an admitted request, and returns its class: `EXCESS` if it is part of a spike.
-    fn admit(&mut self, params: &Params, role: u8, now: Time) -> u8 {
+    /// Notes an admitted request, and returns its class: `EXCESS` if it is above the limit.
+    fn admit(&mut self, params: &Params, role: u8, now: Time, in_window: u32) -> u8 {
         // A fixed window exceeds its limit a little all the time, so only a dense spike counts.
         let is_fixed = matches!(role, FIXED_WINDOW | GATEWAY);
         let length = if is_fixed { Duration(params.window.0 / 2) } else { params.window };
@@ -172,10 +174,12 @@ impl History {
             // Fixed windows and the sliding counter are inexact by design, so they may admit 40 % more.
             _ => (limit, limit * 2 / 5),
         };
-        if spike.count <= allowed + tolerated {
-            return ADMITTED;
+        let is_spike = spike.count > allowed + tolerated;
+        self.spike = is_spike.then_some(spike).or(self.spike);
+        // The gateways' excess is counted for each window of the store, as in their bars and in the headline.
+        if role == GATEWAY || !is_spike {
+            return if role == GATEWAY && in_window as usize > limit { EXCESS } else { ADMITTED };
         }
-        self.spike = Some(spike);
 
         // The earlier admissions beyond the allowed number turn out to be excess too.
         let earlier = self.latest.iter_mut().rev().filter(|class| **class != REJECTED);
@@ -305,12 +309,12 @@ impl History {
         let [admitted, rejected, ..] = self.arrivals.since(cluster.now - params.window);
         let period = period(params);
         let limit = params.limit;
+        let name = name(role);
         match admitted + rejected {
             0 => format!("The limit is {limit} requests per {period}, and none has arrived lately"),
-            all => format!(
-                "In the last {period}, the {} admitted {admitted} of {all} requests",
-                name(role)
-            ),
+            all => {
+                format!("In the last {period}, the {name} admitted {admitted} of {all} requests")
+            }
         }
     }
 
@@ -338,9 +342,7 @@ impl History {
                 params.burst
             ),
             FIXED_WINDOW | SLIDING_LOG | SLIDING_COUNTER if !params.arrival_time && is_overfull => {
-                format!(
-                    "{keeper} counts a request at the time when it was sent, not when it arrives"
-                )
+                format!("{keeper} counts a request when it was sent, not when it arrives")
             }
             FIXED_WINDOW | GATEWAY => {
                 format!("the count started again from 0 at the window boundary at {}", boundary?.0)

@@ -182,7 +182,7 @@ pub(crate) fn service_trouble<P: Pattern>(
     let server_ids = || (0..servers).map(NodeId);
     let has_quorum = |server: &NodeId| {
         let reached = server_ids().filter(|peer| silence(cluster, *peer, *server).is_none());
-        cluster.node(*server).is_some() && reached.count() >= majority(servers).into()
+        !is_stopped(cluster, *server) && reached.count() >= majority(servers).into()
     };
     let serving: Vec<NodeId> = server_ids().filter(has_quorum).collect();
     let first = cluster.name(NodeId(0));

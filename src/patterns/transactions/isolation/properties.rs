@@ -89,7 +89,7 @@ properties! {
         .only_if("only at level=serializable and two-phase-locking", is_serializable)
         .exercised_when(has_overlap).until_then("no transactions have overlapped");
 
-    /// Some serial order explains the committed transactions
+    /// Serializability: some serial order explains the committed transactions
     "serial-order" from "Adya 1999, level PL-3": always(no_anomaly)
         .only_if("only at level=read-committed and snapshot", |params| !is_serializable(params))
         .exercised_when(has_overlap).until_then("no transactions have overlapped"),

@@ -5,6 +5,7 @@
 mod reason;
 mod title;
 
+use crate::stage::impairments;
 use kernel::action::{Action, Link, LinkChange, Order, Timed};
 use kernel::clock::ClockChange;
 use kernel::demand::Demand;
@@ -69,6 +70,7 @@ fn are_one_action(a: &Timed, b: &Timed) -> bool {
     let is_alike = match (&a.action, &b.action) {
         (Action::Input(one, text), Action::Input(next, same)) => one < next && text == same,
         (Action::Shape(_, change), Action::Shape(_, same)) => change == same,
+        (Action::Clock(one, change), Action::Clock(next, same)) => one < next && change == same,
         _ => false,
     };
     a.at == b.at && is_alike
@@ -115,13 +117,10 @@ impl<'a> Narrator<'a> {
             Action::Pause(nodes) => self.clause(nodes, "pauses", "pause"),
             Action::Resume(nodes) => self.clause(nodes, "resumes", "resume"),
             Action::Wipe(nodes) => self.clause(nodes, "loses its", "lose their") + " data on disk",
-            Action::Slow(nodes, Duration(0)) => self.clause(nodes, "is", "are") + " no longer slow",
+            Action::Slow(nodes, Duration(0)) => self.are(nodes) + " no longer slow",
             Action::Slow(nodes, by) => {
-                format!(
-                    "{} down to {} per event",
-                    self.clause(nodes, "slows", "slow"),
-                    prose::exact_duration(*by)
-                )
+                let time = prose::exact_duration(*by);
+                format!("{} down to {time} per event", self.clause(nodes, "slows", "slow"))
             }
             Action::Partition(sides) => self.partition(*at, sides),
             Action::Cut(links) => self.links(links, "is cut", "are cut"),
@@ -135,7 +134,7 @@ impl<'a> Narrator<'a> {
             Action::Duplicate(id) => format!("{} is duplicated", self.message(id)),
             Action::Deliver(id) => format!("{} is delivered immediately", self.message(id)),
             Action::Input(node, text) => self.input(&[*node], text),
-            Action::Clock(node, change) => self.clock(*node, change),
+            Action::Clock(node, change) => self.clock(&[*node], change),
             Action::Fire(node, timer) => {
                 format!("the {timer} timer of {} fires early", self.names.of(*node))
             }
@@ -156,7 +155,7 @@ impl<'a> Narrator<'a> {
         let mut links = Vec::new();
         for timed in batch {
             match timed.action {
-                Action::Input(node, _) => nodes.push(node),
+                Action::Input(node, _) | Action::Clock(node, _) => nodes.push(node),
                 Action::Shape(link, _) => links.push(link),
                 _ => {}
             }
@@ -165,6 +164,7 @@ impl<'a> Narrator<'a> {
         match &batch[0].action {
             Action::Input(_, text) => self.input(&nodes, text),
             Action::Shape(_, change) => self.shape(&links, change),
+            Action::Clock(_, change) => self.clock(&nodes, change),
             _ => self.action(&batch[0]),
         }
     }
@@ -250,13 +250,12 @@ impl<'a> Narrator<'a> {
         })
     }
 
-    fn clock(&self, node: NodeId, change: &ClockChange) -> String {
+    fn clock(&self, nodes: &[NodeId], change: &ClockChange) -> String {
         let offset = change.offset.map(|offset| format!("an offset of {offset}"));
-        let drift = change
-            .drift
-            .map(|drift| format!("a drift of {}", crate::stage::impairments::rate(drift)));
+        let drift = change.drift.map(|drift| format!("a drift of {}", impairments::rate(drift)));
         let settings = joined(offset.into_iter().chain(drift).collect());
-        format!("the clock of {} now has {settings}", self.names.of(node))
+        let (clocks, have) = if nodes.len() == 1 { ("clock", "has") } else { ("clocks", "have") };
+        format!("the {clocks} of {} now {have} {settings}", self.list(nodes))
     }
 
     fn shape(&self, links: &[Link], change: &LinkChange) -> String {
@@ -304,6 +303,7 @@ impl<'a> Narrator<'a> {
         let ways = match (&self.terms(&senders)[..], &self.terms(&receivers)[..]) {
             ([from], [to]) if is_complete => way(from, to, links[0].both),
             ([from], to) if is_complete && !links[0].both => way(from, &joined(to.to_vec()), false),
+            ([from], _) if is_complete => format!("connecting {from} to {}", self.list(&receivers)),
             _ => joined(links.iter().map(single).collect()),
         };
         match links {
@@ -369,6 +369,7 @@ mod tests {
              partition n0 | n1 n2 | n3 => n0 and n3 are cut off from n1 and n2, in 2 separate groups
              partition n0 | n1 n2 | n3 n4 => the network splits into 3 groups: n0; n1 and n2; n3 and n4
              cut n0>n1 => the link from n0 to n1 is cut
+             cut n0-n1 n0-n2 => the links connecting n0 to n1 and n2 are cut
              cut n0-n1 n2>n3 => the links between n0 and n1 and from n2 to n3 are cut
              link n0-n1 loss=5% => the link between n0 and n1 starts losing 5% of messages
              slow n0 by 10ms => n0 slows down to 10 ms per event",

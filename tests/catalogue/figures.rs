@@ -160,7 +160,7 @@ const CAUSES: &[(&str, &str, &str)] = &[
     ("replication", "stale-read", "copies on n0 and n2, but client 0 read from n1"),
     ("replication", "sync-blocks", "every replica, and n2 is down"),
     ("sharding", "hot-shard", "80% of the requests are for the same few keys"),
-    ("sharding", "lost-keys", "before shard 4 had acknowledged it"),
+    ("sharding", "lost-keys", "before shard 4 acknowledged it"),
     ("sharding", "mod-n", "hash mod 4 became hash mod 5"),
     ("sharding", "negative-index", "the minimum integer"),
     ("sharding", "retry-after-move", "without the record of executed writes"),

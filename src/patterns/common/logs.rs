@@ -147,9 +147,10 @@ fn window(last: u64) -> u64 {
     last.saturating_sub(WINDOW) + 1
 }
 
-/// The longest form of an entry's text, if that is one word, or else "entry".
+/// The longest form of an entry's text, in quotes if it has several words.
 fn word(text: String) -> String {
-    text.split('|').next().filter(|form| !form.contains(' ')).unwrap_or("entry").into()
+    let form = text.split('|').next().unwrap_or_default();
+    if form.contains(' ') { format!("“{form}”") } else { form.into() }
 }
 
 fn hue(term: u64) -> Hue {

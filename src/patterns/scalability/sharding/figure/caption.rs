@@ -161,7 +161,7 @@ impl Scene<'_> {
         } else if self.lost != 0 {
             let (from, to, key) = handover(self.lost)?;
             let cause =
-                format!("{from} deleted {key} when it sent it, before {to} had acknowledged it");
+                format!("{from} deleted key {key} on sending it, before {to} acknowledged it");
             (!params.handover_ack).then_some(cause)
         } else if let Some(overwrite) = run.overwritten {
             let (from, to, key) = handover(map::set([overwrite.key]))?;

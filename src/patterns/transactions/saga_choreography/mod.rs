@@ -110,7 +110,7 @@ const INFO: Info = Info {
     name: "Saga, choreographed",
     family: "Distributed transactions",
     summary: "Services run and compensate the steps of a long transaction by reacting to each other’s events, with no orchestrator.",
-    question: "Who refunds an order that nobody can ship?",
+    question: "Who cancels the hotel if no car is left?",
     terms: "event-driven, event bus, compensation, correlation id, Kafka, microservices, pub/sub, eventual consistency, compensating transaction, missing refund, missing subscription, event cycle, RabbitMQ, SNS",
     doc: pattern::doc!("doc.md"),
     trial: "pattern saga-choreography model=order services=4 refusals=15% every=200ms",

@@ -18,7 +18,7 @@ const GAP: f64 = 12.0;
 /// The space that it keeps where there is room: enough for an arrow with its head and its number.
 pub(super) const ARROW_GAP: f64 = 56.0;
 /// The space between a dropped card and the edge of the stage, for its timer and its marks.
-const MARGIN: f64 = 8.0;
+const MARGIN: f64 = 13.0;
 /// Among more cards, the search for a swap would delay a frame.
 const SWAPPED_MAX: usize = 14;
 

@@ -244,7 +244,7 @@ fn consumer_row(params: &Kraft, cluster: &Cluster) -> Row {
     let note = consumer(params, cluster).map(|consumer| match consumer.state {
         Reading::Served => {
             let (name, epoch) = (cluster.name(consumer.broker), consumer.epoch);
-            (format!("reads from {name}, leader epoch {epoch}|reads from {name}"), Hue::Good)
+            (format!("reads from {name}, has seen epoch {epoch}|reads from {name}"), Hue::Good)
         }
         Reading::Searching => ("looking for a broker|searching".into(), Hue::Trying),
     });

@@ -66,7 +66,9 @@ impl Reader {
     /// Moves `SMS fails` into the preceding `push fails`, if that branch is the first to call SMS.
     fn nest_fallback(&self, items: &mut [Item], branches: &mut Vec<Branch>) -> Option<()> {
         let label = &branches.last().filter(|last| last.outcome() >= Outcome::Error)?.label;
-        let names = |it: &Message| likeness(label, &self.sketch.nodes[it.to].label) > 0;
+        let named =
+            Vec::from_iter(self.sketch.nodes.iter().map(|it| likeness(label, &it.label) > 0));
+        let names = |it: &Message| named[it.to];
         let is_new = !messages(items.split_last()?.1).any(names);
         let earlier = last_choice(items)?.last_mut().filter(|it| it.outcome() >= Outcome::Error)?;
         let is_fallback = is_new && messages(&earlier.items).take(MAX_BRANCHES).any(names);

@@ -315,7 +315,7 @@ pub fn likeness(condition: &str, text: &str) -> usize {
             word == other || shared >= word.len().min(other.len()).clamp(3, 5)
         })
     };
-    split(condition).into_iter().filter(is_telling).filter(is_shared).count()
+    split(condition).into_iter().filter(is_shared).filter(is_telling).count()
 }
 
 /// Whether a response only confirms, as that to a write does.

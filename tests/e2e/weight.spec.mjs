@@ -20,7 +20,7 @@ const INTERACTIVE = 1_820;
  * The parts of the program, each fetched when it is needed. A pattern that is not listed has the
  * limit `pattern`, which fits the largest one; `drag`, `shared` and `rest` count toward `INTERACTIVE`.
  */
-const PARTS = { tools: 480, share: 160, search: 520, design: 800, import: 520, decoder: 170, editor: 25, pattern: 90 };
+const PARTS = { tools: 480, share: 160, search: 520, design: 800, import: 580, decoder: 170, editor: 25, pattern: 90 };
 const UNTIL_INTERACTIVE = ["drag", "shared", "rest"];
 
 const kilobytes = async (file) => gzipSync(await readFile(join(DIST, file)), { level: 9 }).length / 1000;

@@ -100,5 +100,7 @@ test("one release leads to another, which leaves newer work alone", { tag: "@chr
   const saved = async () => Object.entries(await stored()).filter(([key]) => key.startsWith("faultline.work."));
   await expect.poll(async () => (await saved()).some(([, value]) => value.includes("Mine"))).toBe(true);
   expect((await stored())["faultline.work.9-9"]).toBe(newer);
+  // Without the routes, a part that the page still fetches would be missing.
+  await page.goto("about:blank");
   await page.unrouteAll({ behavior: "ignoreErrors" });
 });

@@ -3,6 +3,7 @@
 //! A [`Study`](super::Study) asks for the runs of one fault under each change, and a design's table for those of each
 //! question under each option. Both get their numbers, and the moment at which to show a run, from here.
 
+use kernel::action::Action;
 use kernel::ids::Seed;
 use kernel::time::Time;
 use observer::harms::Harms;
@@ -80,7 +81,10 @@ impl<'a> Repeats<'a> {
         let Scenario { pattern, setup, until, .. } = self.scenario;
         let offsets = if pattern.language().is_some() { DESIGN_LOOKS } else { LOOKS };
         let times = setup.actions.last().into_iter().flat_map(|last| {
-            offsets.map(|offset| Time(last.at.0.saturating_add_signed(offset * 1_000)))
+            // A slow node shows only in requests that begin after it, and those take longer.
+            let is_slowed = matches!(last.action, Action::Slow(_, by) if by.0 > 0);
+            let least = if is_slowed { 1_000 } else { i64::MIN };
+            offsets.map(|offset| Time(last.at.0.saturating_add_signed(offset.max(least) * 1_000)))
         });
 
         let (mut sim, mut looks) = (self.begin(index)?, Vec::new());

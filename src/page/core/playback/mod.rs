@@ -8,7 +8,7 @@ pub mod frame;
 mod pace_tests;
 pub mod update;
 
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
 use view::geometry::clamp;
 
 /// The speeds in virtual seconds per second, with their labels.
@@ -52,6 +52,9 @@ pub enum Pace {
 
 /// The factor of the speed at an interesting moment.
 const SLOWEST: f64 = 0.3;
+
+/// The wall time within which a live run gets from its aftermath to its point.
+const LONGEST_WAIT_S: f64 = 6.0;
 
 /// The factor of the speed far from interesting moments.
 const QUICKEST: f64 = 4.0;
@@ -232,6 +235,12 @@ impl Playback {
         let nearness = ease(1.0 - until / NEAR.0).max(ease(1.0 - since / NEAR.1));
         let farness = ease((until.min(since + NEAR.0) - FAR.0) / (FAR.1 - FAR.0));
         self.factor = 1.0 - (1.0 - SLOWEST) * nearness + (QUICKEST - 1.0) * farness;
+    }
+
+    /// Speeds up so that a time passes within a few seconds, at the speed at which the run has opened.
+    fn hurry_through(&mut self, wait: Duration) {
+        let seconds = wait.0 as f64 / 1e6 / SPEEDS[self.suited].0;
+        self.factor = if self.pace.is_some() { 1.0 } else { (seconds / LONGEST_WAIT_S).max(1.0) };
     }
 
     /// Adapts the speed between two steps of a story that has `count` of them, so that the way takes a similar wall

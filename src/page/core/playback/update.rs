@@ -14,6 +14,9 @@ const LEAD_MS: f64 = 500.0;
 /// A design that lasts so long is about rates and queues, not about single messages, so it is not slowed down.
 const WATCHED_IN_REAL_TIME: Time = Time(3_000_000);
 
+/// How long after its last action a live run keeps its pace.
+const AFTERMATH: Duration = Duration(1_000_000);
+
 impl Model {
     /// Adapts the playback speed to the steps next to the cursor. Returns the
     /// previous pace.
@@ -26,8 +29,13 @@ impl Model {
             let last_beat = pane.narration.script().and_then(|script| script.trusted().last());
             let lesson = last_beat.filter(|beat| beat.note.is_none() && now < beat.at);
             match (lesson, steps.around(now)) {
-                // The traffic of a live run keeps one pace, so that a stall stands out.
-                _ if pane.is_live() => self.playback.adapt_speed(now, [None, None]),
+                // The traffic of a live run keeps one pace, so that a stall stands out. But nobody waits long for its point.
+                _ if pane.is_live() => {
+                    let last = pane.session.scenario().setup.actions.last();
+                    let calm = last.map(|it| it.at + AFTERMATH).filter(|calm| *calm <= now);
+                    let wait = calm.zip(self.point()).map(|(calm, point)| point.since(calm));
+                    self.playback.hurry_through(wait.unwrap_or_default());
+                }
                 (Some(lesson), [last, Some(next)]) if self.playback.pace.is_none() => {
                     let way = [last.unwrap_or_default(), next];
                     self.playback.adapt_to_story(now, way, steps.reached(lesson.at));

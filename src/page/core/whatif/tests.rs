@@ -217,6 +217,18 @@ fn playback_pauses_once_at_the_result_and_goes_on_with_the_next_act() {
 }
 
 #[test]
+fn a_distant_point_is_reached_within_a_minute() {
+    let mut model = press(card("payment"));
+    watch(&mut model, 3.0);
+    perform(&mut model, &expectations().find(|it| it.id == "payment").unwrap());
+    let table = finish(&mut model);
+    let point = point(&table, &table.rows[0]);
+    assert!(point.0 as f64 / 1e6 / model.playback.rate() > 70.0);
+    model.set_playing(true);
+    assert_eq!((play(&mut model), model.playback.is_playing()), (point, false));
+}
+
+#[test]
 fn back_returns_to_the_own_run_after_several_rows() {
     let mut model = press(card("replication"));
     update(&mut model, Command::Seek(Time(3_000_000)));

@@ -55,11 +55,11 @@ fn first_design(doc: &'static str) -> &'static str {
 gallery! {
     EcommerceOrder: "ecommerce-order" in "ecommerce_order/doc.md", COMBINATIONS, "E-commerce order", "customers",
         "An order as a durable saga, with an outbox for its event and idempotency keys for its retries.",
-        "Can a paid order be left without stock?",
+        "Does an order survive lost responses?",
         "saga, outbox, idempotency, checkout, order management, compensation, durable execution, Temporal, charged twice, double charge, dual write, lost event";
     RealtimeAnalytics: "realtime-analytics" in "realtime_analytics/doc.md", COMBINATIONS, "Real-time analytics", "visitors",
         "Events in a retained log, and a projection that falls behind, is rebuilt, and catches up.",
-        "Does the dashboard catch up with the log?",
+        "Is each event counted once?",
         "CQRS, event sourcing, projection, read model, materialized view, Kafka, replay, consumer lag, backpressure, stale dashboard, rebuild";
     Payment: "payment" in "payment/doc.md", COMBINATIONS, "Payment", "customers",
         "Two-phase commit between two ledgers, inside a saga that compensates the rest.",

@@ -283,9 +283,9 @@ impl<C: Clone + PartialEq> Logs<C> {
             Part::Candidate => (Some(("candidate".into(), Hue::Trying)), Fill::Dashed),
             Part::Leader => (Some(("leader".into(), Hue::Leading)), Fill::Solid),
         };
+        let term = Cell::new(state.term, hue(state.term), fill);
         let vote = |candidate| Cell::new(cluster.name(candidate), hue(state.term), Fill::Outline);
-        let mut cells =
-            vec![Some(Cell::new(state.term, hue(state.term), fill)), state.vote.map(vote)];
+        let mut cells = vec![Some(term), state.vote.map(vote)];
         for &index in indexes {
             cells.push(if index <= last {
                 self.cell(pattern, cluster, server, index)
@@ -300,9 +300,8 @@ impl<C: Clone + PartialEq> Logs<C> {
         // Committed entries can be lost, and nobody is behind those.
         let lasts = (0..pattern.replicas()).map(|at| pattern.replica(cluster, NodeId(at)).last);
         let lag = self.commit().min(lasts.max().unwrap_or(0)).saturating_sub(state.last);
-        let behind =
-            (lag > USUAL_LAG).then(|| (format!("{lag} entries behind|{lag} behind"), Hue::Quiet));
-        let note = without_quorum(pattern, cluster, server).or(behind);
+        let behind = || (format!("{lag} entries behind|{lag} behind"), Hue::Quiet);
+        let note = without_quorum(pattern, cluster, server).or((lag > USUAL_LAG).then(behind));
         Row { status, note, ..Row::of(id, cluster.name(id), cells) }
     }
 

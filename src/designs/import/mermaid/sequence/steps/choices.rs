@@ -399,19 +399,7 @@ impl<'a> Builder<'a> {
                     self.set_timeout(scope.frame, callee, &lane.branch.label);
                 }
                 self.decide(lane, scope, &handler);
-                let is_retrier = |frame: &Frame| lane.branch.retrier == Some(frame.component);
-                let retries = is_retrier(scope.frame)
-                    || is_first
-                        && !self.callers(scope.frame).any(|at| is_retrier(&self.frames[at]));
-                // A retry after a response such as `202 queued` is not one that the caller waits for.
-                let is_deferred = response(lane.nodes).and_then(|it| wording::status(&it.text))
-                    == Some(Outcome::Success)
-                    && lane.branch.retrier.is_some()
-                    && !has_calls(lane.nodes);
-                let label = Some(&lane.branch.label).filter(|it| wording::asks_for_retry(it));
-                if let Some(text) =
-                    lane.branch.retry.as_ref().or(label).filter(|_| retries && !is_deferred)
-                {
+                if let Some(text) = self.retry(lane, scope.frame, is_first) {
                     self.set_retries(scope, call.target, text);
                 }
                 lists.push(handler);
@@ -439,6 +427,20 @@ impl<'a> Builder<'a> {
             }
             catch(steps, at, one_of(lists, SAME_FAILURE), &why, scope.is_last);
         }
+    }
+
+    /// The text that gives a frame retries in a lane. They are the retrier's, or else those of the first frame to decide.
+    fn retry(&self, lane: &Lane<'a>, frame: &Frame, is_first: bool) -> Option<&'a String> {
+        let Branch { retry, retrier, label, .. } = lane.branch;
+        let is_retrier = |frame: &Frame| *retrier == Some(frame.component);
+        let is_own = is_retrier(frame)
+            || is_first && !self.callers(frame).any(|at| is_retrier(&self.frames[at]));
+        // A retry after a response such as `202 queued` is not one that the caller waits for.
+        let status = response(lane.nodes).and_then(|it| wording::status(&it.text));
+        let is_deferred =
+            status == Some(Outcome::Success) && retrier.is_some() && !has_calls(lane.nodes);
+        let text = retry.as_ref().or(wording::asks_for_retry(label).then_some(label));
+        text.filter(|_| is_own && !is_deferred)
     }
 
     fn decide(&mut self, lane: &Lane, scope: Scope, steps: &[Step]) {

@@ -88,8 +88,7 @@ pub fn revise(graph: &mut Graph, items: &mut Vec<Item>, working: &BTreeSet<usize
 fn guess_by_role(graph: &mut Graph, items: &[Item], at: usize) {
     let own = Vec::from_iter(messages(items).filter(|it| it.from == at || it.to == at));
     let peers: BTreeSet<usize> = own.iter().flat_map(|it| [it.from, it.to]).gather();
-    let is_sql =
-        |text: &str| text.split_once(' ').is_some_and(|it| is_one_of(it.0, "SELECT INSERT UPDATE"));
+    let is_sql = |verb: &str| is_one_of(verb, "SELECT INSERT UPDATE");
     let named = words::guess(&graph.title(at)).map(|guess| guess.kind);
     let is_called = own.iter().any(|it| it.to == at && it.from != at && !it.seems_response());
     let is_dead = is_dead_letter(&graph.title(at));
@@ -107,7 +106,7 @@ fn guess_by_role(graph: &mut Graph, items: &[Item], at: usize) {
         Guess::new(Kind::Broker, "it holds dead letters")
     } else if is_first && (named.is_some() || peers.len() == 2 && !is_called) {
         Guess::new(Kind::Load, "it sends the first request")
-    } else if own.iter().any(|it| is_sql(&it.text))
+    } else if own.iter().any(|it| it.text.split_once(' ').is_some_and(|(verb, _)| is_sql(verb)))
         && own.iter().all(|it| it.to == at || it.is_dotted)
     {
         Guess::new(Kind::Store, "it gets SQL statements")

@@ -124,12 +124,12 @@ fn outcome_of_phrase(text: &str) -> Option<Outcome> {
 
 /// What a response says. One such as `result or error` says nothing, and neither does `rollback done`.
 pub fn outcome_of_response(text: &str) -> Option<Outcome> {
-    let said = Vec::from_iter(outcomes(text));
     if begins_with(text, "ack acknowledge") {
         return Some(Outcome::Success);
     } else if begins_with_status(text) {
         return status(text);
     }
+    let said = Vec::from_iter(outcomes(text));
     let gravest = said.iter().copied().max()??;
     let is_either = said[0].is_none() || said.contains(&Some(Outcome::Success));
     let is_undone = gravest == Outcome::Error

@@ -39,7 +39,7 @@ impl<'a> Walker<'a, '_> {
                 publisher(event).is_some_and(|at| self.frames[at].component != consumer);
             let is_likely = publication(event).is_some_and(|it| {
                 let is_excluded =
-                    fork(&it.path, &self.path).is_some_and(|it| it.0 == Operator::Choice);
+                    fork(&it.path, &self.path).is_some_and(|(kind, ..)| kind == Operator::Choice);
                 !is_excluded && (is_foreign || wording::is_retry(it.text))
             });
             let is_last = last.contains(event);

@@ -269,11 +269,10 @@ impl<'a> Builder<'a> {
         if is_decided(branch) || branch.label == HAPPY_PATH {
             None
         } else if is_bad(branch) {
-            let is_rest = branch.outcome() == Outcome::Rejection
+            let is_bare = branch.outcome() == Outcome::Rejection
                 && branch.items.is_empty()
-                && branch.retry.is_none()
-                && is_rest;
-            (!is_rest).then_some(UNDECIDED)
+                && branch.retry.is_none();
+            (!is_bare || !is_rest).then_some(UNDECIDED)
         } else if with_calls.any(|(_, own)| own.id == branch.id) {
             others.all(|other| !is_decided(other) && !is_bad(other)).then_some(UNDECIDED)
         } else {

@@ -76,8 +76,8 @@ struct Branch {
     retry: Option<String>,
     /// The participant that says so itself.
     retrier: Option<usize>,
-    /// What its siblings show it to be, whatever its words.
-    judged: Option<Outcome>,
+    /// What its words say when its fragment ends, unless its siblings show it to be something else.
+    outcome: Outcome,
     /// A message of a participant to itself.
     aside: Option<Message>,
 }
@@ -171,7 +171,7 @@ impl Branch {
     }
 
     /// What its label says, or else its responses.
-    fn outcome(&self) -> Outcome {
+    fn worded_outcome(&self) -> Outcome {
         // A condition such as `balance < price` is about data, even if its response is called an error.
         let drawn = self
             .responses()
@@ -189,7 +189,7 @@ impl Branch {
         let ends_badly = last.is_some_and(|it| wording::is_complaint(&it.text));
         let said = outcome(&self.label)
             .map(|said| if ends_badly { said.max(Outcome::Rejection) } else { said });
-        match self.judged.or(said).or(drawn) {
+        match said.or(drawn) {
             Some(Outcome::Rejection) if is_made_up => Outcome::Success,
             outcome => outcome.unwrap_or(Outcome::Success),
         }
@@ -274,7 +274,8 @@ impl Reader {
     }
 
     fn close(&mut self) -> Option<()> {
-        let Fragment { mut operator, branches } = self.open.pop()?;
+        let Fragment { mut operator, mut branches } = self.open.pop()?;
+        branches.iter_mut().for_each(|branch| branch.outcome = branch.worded_outcome());
         // There, a `break` ends only the loop.
         if operator == Operator::Break
             && self.open.iter().any(|outer| outer.operator == Operator::Loop)

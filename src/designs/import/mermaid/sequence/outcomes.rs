@@ -27,7 +27,7 @@ fn texts(branch: &Branch) -> impl Iterator<Item = &String> {
 
 /// Whether a branch tries a failed call again.
 fn is_attempt(branch: &Branch) -> bool {
-    let is_bad = branch.outcome() >= Outcome::Error || is_retry(&branch.label);
+    let is_bad = branch.outcome >= Outcome::Error || is_retry(&branch.label);
     is_bad && !is_exhaustion(&branch.label) && texts(branch).any(|text| asks_for_retry(text))
 }
 
@@ -65,12 +65,12 @@ impl Reader {
 
     /// Moves `SMS fails` into the preceding `push fails`, if that branch is the first to call SMS.
     fn nest_fallback(&self, items: &mut [Item], branches: &mut Vec<Branch>) -> Option<()> {
-        let label = &branches.last().filter(|last| last.outcome() >= Outcome::Error)?.label;
+        let label = &branches.last().filter(|last| last.outcome >= Outcome::Error)?.label;
         let named =
             Vec::from_iter(self.sketch.nodes.iter().map(|it| likeness(label, &it.label) > 0));
         let names = |it: &Message| named[it.to];
         let is_new = !messages(items.split_last()?.1).any(names);
-        let earlier = last_choice(items)?.last_mut().filter(|it| it.outcome() >= Outcome::Error)?;
+        let earlier = last_choice(items)?.last_mut().filter(|it| it.outcome >= Outcome::Error)?;
         let is_fallback = is_new && messages(&earlier.items).take(MAX_BRANCHES).any(names);
         (is_fallback && likeness(label, &earlier.label) == 0).then_some(())?;
         if self.nest_fallback(&mut earlier.items, branches).is_none() {
@@ -95,6 +95,7 @@ impl Reader {
         // The label of the failure says which call it is about.
         if let Some(failure) = attempts.iter().find(|it| is_error(it)) {
             last.label = format!("{}, {}", failure.label, last.label);
+            last.outcome = last.worded_outcome();
         }
         self.attempts.extend(attempts);
         let outer = outer.filter(|_| branches.is_empty());
@@ -108,38 +109,38 @@ impl Reader {
 
 /// Corrects the outcomes that the words of single branches suggest, by comparing the branches.
 fn judge(branches: &mut [Branch]) {
-    let has_outage = branches.iter().any(|it| it.outcome() == Outcome::Outage);
-    for branch in branches.iter_mut().filter(|it| has_outage && it.outcome() == Outcome::Error) {
+    let has_outage = branches.iter().any(|it| it.outcome == Outcome::Outage);
+    for branch in branches.iter_mut().filter(|it| has_outage && it.outcome == Outcome::Error) {
         // Beside the branch of an outage, one that ends with a 4xx status is not about the failure of a call.
         let last = messages(&branch.items).filter_map(|it| status(&it.text)).last();
-        branch.judged = last.filter(|last| *last == Outcome::Rejection);
+        branch.outcome = last.filter(|last| *last == Outcome::Rejection).unwrap_or(Outcome::Error);
     }
     if let [first, _, ..] = branches
         && outcome(&first.label).is_none()
-        && first.outcome() == Outcome::Outage
+        && first.outcome == Outcome::Outage
         && first.first_message().is_some_and(Message::seems_response)
     {
         // A condition such as `at capacity` is tested before the calls that are drawn below it.
-        first.judged = Some(Outcome::Rejection);
+        first.outcome = Outcome::Rejection;
     }
     // If all sound bad, the only one that ends well is the usual one.
     let ends_well = |branch: &&mut Branch| branch.responses().last() == Some(Outcome::Success);
     if branches.len() > 1
-        && branches.iter().all(|it| it.outcome() == Outcome::Rejection)
+        && branches.iter().all(|it| it.outcome == Outcome::Rejection)
         && let [usual] = &mut Vec::from_iter(branches.iter_mut().filter(ends_well))[..]
     {
-        usual.judged = Some(Outcome::Success);
+        usual.outcome = Outcome::Success;
     }
 }
 
 /// Joins `opt failure` to a preceding `opt success`, and `payment failed` to `payment timeout`.
 fn join_earlier(items: &mut Vec<Item>, branches: &mut Vec<Branch>) {
     if let [only] = &branches[..]
-        && only.outcome() != Outcome::Success
+        && only.outcome != Outcome::Success
         && let Some(earlier) = last_choice(items).filter(|earlier| earlier.len() < MAX_BRANCHES)
         && let Some(last) = earlier.last()
         && (earlier.len() == 1 && outcome(&last.label) == Some(Outcome::Success)
-            || last.outcome() >= Outcome::Error && likeness(&only.label, &last.label) > 0
+            || last.outcome >= Outcome::Error && likeness(&only.label, &last.label) > 0
             || earlier[0].label == HAPPY_PATH
             || is_exhaustion(&only.label) && is_attempt(last))
     {
@@ -160,7 +161,7 @@ fn adopt_happy_path(items: &mut Vec<Item>, branches: &mut Vec<Branch>) {
             items.iter().rposition(|item| item.message().is_some_and(|it| it.repeats(last)))?;
         (is_success && first.repeats(error)).then_some(at)
     };
-    if branches.iter().all(|branch| branch.outcome() != Outcome::Success)
+    if branches.iter().all(|branch| branch.outcome != Outcome::Success)
         && let Some(start) = branches.iter().filter_map(contradicted).min()
         && messages(&items[start..]).count() <= MAX_BRANCHES
     {
@@ -184,7 +185,7 @@ fn hoist_call(items: &mut Vec<Item>, mut branches: Vec<Branch>) {
         let is_call = |message: &Message| (message.from, message.to) == (error.to, error.from);
         let last = messages(items).filter(|it| it.has_ends_of(error)).last();
         let call = branches[0].items.iter().map_while(Item::message).position(is_call);
-        let is_new = !last.is_some_and(is_call) && branch.outcome() != Outcome::Success;
+        let is_new = !last.is_some_and(is_call) && branch.outcome != Outcome::Success;
         Some(call.filter(|_| is_new).map_or(0, |call| call + 1))
     };
     let length = branches[1..].iter().filter_map(answered).min().unwrap_or(0);

@@ -8,8 +8,9 @@ use crate::names::{has_word_prefix, is_one_of, name, split};
 use crate::words::has_word;
 
 /// How a branch or a call ends.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Outcome {
+    #[default]
     Success,
     /// The request itself is refused, as with a 4xx status.
     Rejection,

@@ -90,7 +90,7 @@ impl<'a> Walker<'a, '_> {
 
     /// The last consumer of a broker, among those that have begun before the open error branch.
     pub(super) fn failed_consumer(&self, from: usize) -> Option<usize> {
-        let branch = self.path.iter().rposition(|(_, own)| own.outcome() != Outcome::Success);
+        let branch = self.path.iter().rposition(|(_, own)| own.outcome != Outcome::Success);
         self.frames.iter().rposition(|Frame { events, path, .. }| {
             let is_around = path.iter().zip(&self.path).all(|(a, b)| a.1.id == b.1.id);
             let is_before = branch.is_none_or(|depth| is_around && path.len() <= depth);

@@ -131,7 +131,7 @@ impl<'a> Walker<'a, '_> {
         let Fragment { operator, branches } = fragment;
         let is_choice = !matches!(operator, Operator::Loop | Operator::Parallel);
         // After the response, error branches need their call in their own frame, and a loop its whole body.
-        let has_errors = branches[1..].iter().any(|branch| branch.outcome() >= Outcome::Error);
+        let has_errors = branches[1..].iter().any(|branch| branch.outcome >= Outcome::Error);
         let polls = messages(&branches[0].items).any(|it| self.graph.kind(it.to) == Kind::Load);
         if let Some(first) = branches[0].first_message().filter(|it| !it.seems_response())
             && self.graph.kind(first.from).is_service()
@@ -152,7 +152,7 @@ impl<'a> Walker<'a, '_> {
             let aside = branch
                 .aside
                 .as_ref()
-                .filter(|_| branch.items.is_empty() && branch.outcome() >= Outcome::Error);
+                .filter(|_| branch.items.is_empty() && branch.outcome >= Outcome::Error);
             let worker = aside.map(|it| self.state.current[it.from]);
             if is_choice {
                 ends.push(std::mem::replace(&mut self.state, before.clone()));
@@ -170,7 +170,7 @@ impl<'a> Walker<'a, '_> {
         }
 
         // The diagram goes on from its usual branch.
-        let usual = branches.iter().rposition(|branch| branch.outcome() == Outcome::Success);
+        let usual = branches.iter().rposition(|branch| branch.outcome == Outcome::Success);
         let Some(end) =
             usual.and_then(|nth| ends.get(nth)).filter(|_| *operator != Operator::Break)
         else {

@@ -260,7 +260,7 @@ impl<'a> Builder<'a> {
 
     /// The remark for a branch that the steps lack. `branches` are those of its fragment.
     fn omission(&self, branch: &Branch, branches: &[Branch]) -> Option<&'static str> {
-        let is_bad = |branch: &Branch| branch.outcome() != Outcome::Success;
+        let is_bad = |branch: &Branch| branch.outcome != Outcome::Success;
         let is_decided = |branch: &Branch| self.decisions.contains_key(&branch.id);
         let mut others = branches.iter().filter(|other| other.id != branch.id);
         let mut with_calls = self.frames.iter().flat_map(|frame| &frame.path);
@@ -269,7 +269,7 @@ impl<'a> Builder<'a> {
         if is_decided(branch) || branch.label == HAPPY_PATH {
             None
         } else if is_bad(branch) {
-            let is_bare = branch.outcome() == Outcome::Rejection
+            let is_bare = branch.outcome == Outcome::Rejection
                 && branch.items.is_empty()
                 && branch.retry.is_none();
             (!is_bare || !is_rest).then_some(UNDECIDED)
@@ -295,7 +295,7 @@ impl<'a> Builder<'a> {
         let has_failed =
             |sender: usize| failing.iter().any(|at| self.frames[*at].component == sender);
         let skipped = later.iter().find(|it| has_failed(it.from) && !it.seems_response());
-        if let Some(call) = skipped.filter(|_| branch.outcome() >= Outcome::Error) {
+        if let Some(call) = skipped.filter(|_| branch.outcome >= Outcome::Error) {
             self.note(ENDED, format!("{} after {}", self.cite(call), quoted(&branch.label)));
         }
         let answer = |asker: usize| {
@@ -309,7 +309,7 @@ impl<'a> Builder<'a> {
         let (response, is_later) = failing.iter().rev().find_map(|at| answer(caller(*at)?))?;
         // Within the branch, a response that says nothing stands for the error.
         let is_refusal = wording::status(&response.text) == Some(Outcome::Rejection)
-            && branch.outcome() >= Outcome::Error;
+            && branch.outcome >= Outcome::Error;
         let is_lost =
             is_refusal || response.outcome().map_or(is_later, |it| it == Outcome::Success);
         let item = format!("{} after {}", self.cite(response), quoted(&branch.label));

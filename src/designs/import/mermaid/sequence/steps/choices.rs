@@ -289,7 +289,7 @@ impl<'a> Builder<'a> {
         parts: &'a [Vec<Node<'a>>],
         scope: Scope<'a>,
     ) {
-        let lane = |branch: &'a Branch, nodes| Lane { branch, nodes, outcome: branch.outcome() };
+        let lane = |branch: &'a Branch, nodes| Lane { branch, nodes, outcome: branch.outcome };
         let pairs = fragment.branches.iter().zip(parts);
         let mut lanes = Vec::from_iter(pairs.map(|(branch, nodes)| lane(branch, nodes)));
         let is_critical = fragment.operator == Operator::Critical;

@@ -56,7 +56,7 @@ fn fragments<'a>(nodes: &[Node<'a>]) -> Vec<(&'a Fragment, bool)> {
         let Node::Fragment(fragment, lanes) = node else { continue };
         let is_plain = fragment.operator == Operator::Choice
             && fragment.branches.iter().zip(lanes).all(|(branch, lane)| {
-                branch.outcome() <= response(lane).map_or(Outcome::Rejection, |_| Outcome::Success)
+                branch.outcome <= response(lane).map_or(Outcome::Rejection, |_| Outcome::Success)
             });
         choices.extend(lanes.iter().any(|it| has_calls(it)).then_some((*fragment, is_plain)));
         choices.extend(lanes.iter().flat_map(|lane| fragments(lane)));

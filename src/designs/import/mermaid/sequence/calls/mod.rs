@@ -114,6 +114,20 @@ pub fn fork<'a>(a: &Path<'a>, b: &Path<'a>) -> Option<(Operator, &'a Branch, &'a
     std::ptr::eq(a.0, b.0).then_some((a.0.operator, a.1, b.1))
 }
 
+/// A frame, and those that wait for it.
+pub fn waiting(frames: &[Frame], frame: usize) -> impl Iterator<Item = usize> {
+    let next = |at: &usize| frames[*at].caller.filter(|_| frames[*at].is_awaited);
+    std::iter::successors(Some(frame), next).take(MAX_DEPTH)
+}
+
+impl Frame<'_> {
+    /// Its caller, and those that wait behind that.
+    pub fn callers(&self, frames: &[Frame]) -> impl Iterator<Item = usize> {
+        let most = if self.is_awaited { MAX_DEPTH } else { 1 };
+        self.caller.into_iter().flat_map(|caller| waiting(frames, caller)).take(most)
+    }
+}
+
 impl<'a> Walker<'a, '_> {
     fn walk(&mut self, items: &'a [Item]) {
         for (at, item) in items.iter().enumerate() {
@@ -268,21 +282,13 @@ impl<'a> Walker<'a, '_> {
         let is_answered = |at: usize| self.state.responded.contains(&at) || self.will_respond(at);
         let title = self.graph.title(self.frames[own].component);
         let is_messenger = has_word(&title, "notification notify email mail sms");
-        self.waiting(own)
+        waiting(&self.frames, own)
             .find(is_request)
             .is_none_or(|at| at != own && (is_answered(at) || is_messenger))
     }
 
-    /// The caller of a frame, and those that wait behind it.
     fn callers(&self, frame: usize) -> impl Iterator<Item = usize> {
-        let most = if self.frames[frame].is_awaited { MAX_DEPTH } else { 1 };
-        self.frames[frame].caller.into_iter().flat_map(|caller| self.waiting(caller)).take(most)
-    }
-
-    /// A frame, and those that wait for it.
-    fn waiting(&self, frame: usize) -> impl Iterator<Item = usize> {
-        let next = |at: &usize| self.frames[*at].caller.filter(|_| self.frames[*at].is_awaited);
-        std::iter::successors(Some(frame), next).take(MAX_DEPTH)
+        self.frames[frame].callers(&self.frames)
     }
 
     /// The later messages, without those in other branches of the open fragments.
@@ -463,7 +469,7 @@ impl<'a> Walker<'a, '_> {
     fn call(&mut self, message: &'a Message, caller: usize) {
         let Message { from, to, ref text, .. } = *message;
         let mut one_way = self.one_way(message);
-        let is_late = self.waiting(caller).any(|at| self.state.responded.contains(&at));
+        let is_late = waiting(&self.frames, caller).any(|at| self.state.responded.contains(&at));
         if is_late && one_way.is_none() && !self.will_respond(caller) {
             one_way = Some(AFTER_RESPONSE);
             let mut inner = self.path.iter().skip(self.frames[caller].path.len());

@@ -11,7 +11,8 @@ use super::{Branch, Builder, Fragment, Frame, Item, LOOKAHEAD, Message, Node, Op
 use super::{Decision, located, messages, quoted};
 use crate::graph::{Act, Step, Target};
 use crate::kind::Kind;
-use crate::mermaid::sequence::{calls::fork, outcomes::HAPPY_PATH, wording};
+use crate::mermaid::sequence::calls::{fork, waiting};
+use crate::mermaid::sequence::{outcomes::HAPPY_PATH, wording};
 
 /// The deepest nesting of calls and steps that is followed, which bounds the stack.
 const MAX_DEPTH: usize = 100;
@@ -285,13 +286,12 @@ impl<'a> Builder<'a> {
     /// The outermost caller that gets the error of a branch must not be drawn with a success.
     fn check_failure(&mut self, branch: &Branch, later: &[&Message]) -> Option<()> {
         let Decision::Raised(raiser) = *self.decisions.get(&branch.id)? else { return None };
-        let caller = |at: usize| self.frames[at].caller.filter(|_| self.frames[at].is_awaited);
-        let failing = std::iter::successors(Some(raiser), |&at| {
-            let steps = &self.graph[self.targets[caller(at)?]?].steps;
-            let recovers = steps.iter().any(|step| step.recovers_from(self.frames[at].component));
-            if recovers { None } else { caller(at) }
-        });
-        let failing = Vec::from_iter(failing.take(MAX_DEPTH));
+        let chain = Vec::from_iter(waiting(self.frames, raiser));
+        let passes_on = |[callee, caller]: &&[usize; 2]| {
+            let recovers = |step: &Step| step.recovers_from(self.frames[*callee].component);
+            self.targets[*caller].is_some_and(|it| !self.graph[it].steps.iter().any(recovers))
+        };
+        let failing = &chain[..=chain.array_windows().take_while(passes_on).count()];
         let has_failed =
             |sender: usize| failing.iter().any(|at| self.frames[*at].component == sender);
         let skipped = later.iter().find(|it| has_failed(it.from) && !it.seems_response());
@@ -306,7 +306,8 @@ impl<'a> Builder<'a> {
             let own = messages(&branch.items).filter(is_answer).last();
             Some((own.or(later.iter().copied().find(is_answer))?, own.is_none()))
         };
-        let (response, is_later) = failing.iter().rev().find_map(|at| answer(caller(*at)?))?;
+        let (response, is_later) =
+            chain[1..].iter().take(failing.len()).rev().find_map(|at| answer(*at))?;
         // Within the branch, a response that says nothing stands for the error.
         let is_refusal = wording::status(&response.text) == Some(Outcome::Rejection)
             && branch.outcome >= Outcome::Error;

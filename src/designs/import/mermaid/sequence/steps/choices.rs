@@ -156,15 +156,11 @@ impl<'a> Builder<'a> {
         if is_failure { Act::Fail } else { Act::Reject }
     }
 
-    fn callers(&self, frame: &Frame) -> impl Iterator<Item = usize> {
-        std::iter::successors(frame.caller, |at| self.frames[*at].caller)
-    }
-
     /// Whether a caller of a frame makes calls in a branch. It then decides a refusal, which a `try` would take for an error.
     fn is_reacted_to(&self, branch: &Branch, frame: &Frame) -> bool {
         let inside =
             self.frames.iter().filter(|it| it.path.iter().any(|own| own.1.id == branch.id));
-        inside.filter_map(|it| it.caller).any(|at| self.callers(frame).any(|own| own == at))
+        inside.filter_map(|it| it.caller).any(|at| frame.callers(self.frames).any(|own| own == at))
     }
 
     fn callees(&self, nodes: &[Node]) -> impl Iterator<Item = &Frame<'a>> {
@@ -434,7 +430,7 @@ impl<'a> Builder<'a> {
         let Branch { retry, retrier, label, .. } = lane.branch;
         let is_retrier = |frame: &Frame| *retrier == Some(frame.component);
         let is_own = is_retrier(frame)
-            || is_first && !self.callers(frame).any(|at| is_retrier(&self.frames[at]));
+            || is_first && !frame.callers(self.frames).any(|at| is_retrier(&self.frames[at]));
         // A retry after a response such as `202 queued` is not one that the caller waits for.
         let status = response(lane.nodes).and_then(|it| wording::status(&it.text));
         let is_deferred =

@@ -161,6 +161,10 @@ pub fn is_request(text: &str) -> bool {
     is_one_of(method, "POST PUT PATCH") || is_one_of(method, "GET DELETE") && rest.starts_with('/')
 }
 
+pub fn is_webhook(text: &str) -> bool {
+    has_word(text, "webhook ipn")
+}
+
 /// Whether a call tells of a failure, or undoes an earlier step.
 pub fn undoes(text: &str) -> bool {
     outcome(text) >= Some(Outcome::Error)

@@ -223,10 +223,17 @@ impl<'a> Walker<'a, '_> {
             && !self.state.responded.contains(&frame)
         {
             is_passed_on = self.passes_on(message, latest, frame);
-            self.state.current[from] = if is_passed_on { latest } else { frame };
+            self.state.current[from] = frame;
+            if is_passed_on || !self.is_response(message) {
+                self.state.current[from] = latest;
+            }
         }
 
-        if !is_passed_on && self.is_response(message) {
+        let is_prompt = self.go_between(to, from).is_some()
+            && self.next_of(to).is_some_and(|next| (next.from, next.to) == (to, from));
+        if is_prompt {
+            self.frames[latest].nodes.push(Node::Response(message));
+        } else if !is_passed_on && self.is_response(message) {
             let waited_for = self.state.current[from];
             self.respond(message);
             // A response to an earlier call does not end a later one, such as a webhook.
@@ -237,7 +244,7 @@ impl<'a> Walker<'a, '_> {
             }
         } else if sender == Kind::Broker && receiver.is_service() {
             self.deliver(from, to, message);
-        } else if let Some(cause) = self.cause(message) {
+        } else if let Some(cause) = self.cause(message).or_else(|| self.go_between(from, to)) {
             self.call(message, cause);
         } else if sender == Kind::Broker && receiver == Kind::Broker && !self.is_dead(message) {
             // A topic and its queue become one block, so the events keep their names.
@@ -437,6 +444,19 @@ impl<'a> Walker<'a, '_> {
             }
             _ => None,
         }
+    }
+
+    /// The frame through which a client talks to a service in the middle of its request, as a browser shows a login page.
+    /// As a further request of the client, such a message would come after all that the first one does.
+    fn go_between(&self, client: usize, service: usize) -> Option<usize> {
+        let chain = Vec::from_iter(waiting(&self.frames, self.state.current[service]));
+        let [_, caller, .., root] = chain[..] else { return None };
+        let next = self.next_of(self.frames[caller].component)?;
+        let is_open = chain.iter().all(|at| !self.state.responded.contains(at));
+        let goes_on = next.from != client && !wording::is_webhook(&next.text);
+        let is_client = root == client && self.graph.kind(client) == Kind::Load;
+        let is_new = chain[1..].iter().all(|at| self.frames[*at].component != service);
+        (is_client && is_new && is_open && goes_on).then_some(caller)
     }
 
     /// Why the sender of a message does not wait, if it does not. A response can still show that it does.

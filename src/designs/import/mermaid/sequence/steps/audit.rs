@@ -34,7 +34,7 @@ const SERIAL: &str = "These calls are drawn in parallel, but wait for another br
 const MERGED: &str = "These are drawn again with other steps, and share one operation";
 const UNCONSUMED: &str = "These messages to a broker are events that no service consumes";
 const RELAYED: &str =
-    "The block that causes these messages sends them in place of a store or a broker";
+    "The block that causes these messages sends them in place of their drawn sender";
 const STACKED: &str = "These calls repeat an earlier one, on top of the retries of their edge";
 const ONCE: &str = "These loops repeat nothing";
 const UNDECIDED: &str = "Conditions left out, because no call that can fail leads to them";
@@ -152,8 +152,9 @@ impl<'a> Builder<'a> {
         if differs && (frames[at].caller.is_some() || own > 1) {
             self.note_call(MERGED, at);
         }
-        let call = frames[at].caller.and(frames[at].message);
-        if call.is_some_and(|it| self.graph.kind(it.from).is_passive()) && !frames[at].is_outbox {
+        let call = frames[at].caller.zip(frames[at].message).filter(|_| !frames[at].is_background);
+        let is_relayed = call.is_some_and(|(caller, it)| frames[caller].component != it.from);
+        if is_relayed && !frames[at].is_outbox {
             self.note_call(RELAYED, at);
         }
         let is_event = |target: &Target| self.graph.kind(target.component) == Kind::Broker;

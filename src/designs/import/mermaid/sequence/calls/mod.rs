@@ -318,6 +318,15 @@ impl<'a> Walker<'a, '_> {
         call.is_some_and(|call| self.exchange(call).next().is_some_and(|it| it.from == call.to))
     }
 
+    /// Whether a message sets a service to work again that has responded, and has had any response that it waited for.
+    fn wakes(&self, from: usize, to: usize, is_caller: bool, is_open: bool) -> bool {
+        let receiver = self.state.current[to];
+        let is_heard = |node: &Node| matches!(node, Node::Heard(it) if it.from == from);
+        self.state.responded.contains(&receiver)
+            && (!is_caller || !is_open && self.frames[receiver].nodes.iter().any(is_heard))
+            && self.next_of(to).is_some_and(|next| next.from == to && !next.seems_response())
+    }
+
     fn is_response(&self, message: &Message) -> bool {
         let Message { from, to, ref text, is_dotted, is_async, is_lost, .. } = *message;
         let own = self.state.current[from];
@@ -341,6 +350,7 @@ impl<'a> Walker<'a, '_> {
                 !self.notifies(own, to)
                     || distance.is_some() && is_open && wording::begins_with_status(text)
             }
+            _ if self.wakes(from, to, distance.is_some(), is_open) => false,
             _ if has_called && wording::begins_with_status(text) => true,
             _ if is_dotted && is_open && is_awaited && distance == Some(0) => true,
             _ if has_word(text, "webhook callback") || wording::is_request(text) => false,
@@ -477,8 +487,27 @@ impl<'a> Walker<'a, '_> {
         }
     }
 
+    /// The frame that a late call back, such as a webhook, follows: the outermost caller that has gone on in the meantime.
+    /// Within the frame of its sender, it would overtake the steps of those callers.
+    fn forerunner(&self, message: &Message, own: usize) -> Option<usize> {
+        let chain = Vec::from_iter(waiting(&self.frames, own));
+        let is_back = self.graph.kind(message.to) != Kind::Load
+            && self.callers(own).any(|at| self.frames[at].component == message.to);
+        let has_gone_on = |at: &usize| {
+            let is_step =
+                |it: &Frame| it.caller == Some(*at) && fork(&it.path, &self.path).is_none();
+            self.state.responded.contains(at) || self.frames[own + 1..].iter().any(is_step)
+        };
+        let is_late = chain.iter().any(|at| self.state.responded.contains(at));
+        if !is_late || !is_back && !wording::is_webhook(&message.text) {
+            return None;
+        }
+        chain[1..].iter().copied().rfind(has_gone_on)
+    }
+
     /// Starts a frame for the steps after a response. Single `send` steps could not keep their order, or catch errors.
     fn start_background(&mut self, first: &'a Message, caller: usize) -> usize {
+        let caller = self.forerunner(first, caller).unwrap_or(caller);
         let frame = Frame { component: first.from, caller: Some(caller), ..Frame::default() };
         let frame = self.start(first, Frame { is_background: true, ..frame });
         let why = AFTER_RESPONSE.into();
@@ -490,15 +519,17 @@ impl<'a> Walker<'a, '_> {
         let Message { from, to, ref text, .. } = *message;
         let mut one_way = self.one_way(message);
         let is_late = waiting(&self.frames, caller).any(|at| self.state.responded.contains(&at));
+        let mut needs_frame = self.forerunner(message, caller).is_some();
         if is_late && one_way.is_none() && !self.will_respond(caller) {
             one_way = Some(AFTER_RESPONSE);
             let mut inner = self.path.iter().skip(self.frames[caller].path.len());
             let is_in_loop = inner.any(|(fragment, _)| fragment.operator == Operator::Loop);
             let next = self.ahead().find(|it| it.from == from || it.to == from && it.from != to);
-            if next.is_some_and(|next| next.from == from) && !is_in_loop {
-                let background = self.start_background(message, caller);
-                return self.call(message, background);
-            }
+            needs_frame |= next.is_some_and(|next| next.from == from) && !is_in_loop;
+        }
+        if needs_frame && self.frames[caller].component == from {
+            let background = self.start_background(message, caller);
+            return self.call(message, background);
         }
         let is_sent = one_way.is_some();
         let mut why = String::from(one_way.unwrap_or_default());

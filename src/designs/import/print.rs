@@ -292,10 +292,11 @@ impl Printer<'_> {
     fn step(&mut self, mut depth: usize, step: &Step) {
         self.reasons.push(guessed(&step.why));
         let is_compound = step.times > 1 || step.is_optional || !step.bodies().is_empty();
-        let condition = match step.case {
-            Some(value) => format!("if value = {value}"),
-            None if step.share == Ppm::ONE => String::new(),
-            None => format!("if {}", step.share),
+        let tests = Vec::from_iter(step.cases.iter().map(|value| format!("value = {value}")));
+        let condition = match &tests[..] {
+            [] if step.share == Ppm::ONE => String::new(),
+            [] => format!("if {}", step.share),
+            tests => format!("if {}", tests.join(" or ")),
         };
         let heads = [
             (is_compound && !condition.is_empty()).then(|| format!("{condition}:")),

@@ -30,8 +30,8 @@ pub struct Step {
     pub act: Act,
     /// The share of requests for which it happens.
     pub share: Ppm,
-    /// The value that the requests of that share have, if chance does not pick them.
-    pub case: Option<usize>,
+    /// The values that the requests of that share have, if chance does not pick them.
+    pub cases: Vec<usize>,
     /// How often it happens in a row.
     pub times: u16,
     /// Whether the operation continues if it fails.
@@ -94,7 +94,7 @@ impl From<Act> for Step {
         Step {
             act,
             share: Ppm::ONE,
-            case: None,
+            cases: Vec::new(),
             times: 1,
             is_optional: false,
             is_run_out: false,

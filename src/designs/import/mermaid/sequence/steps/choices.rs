@@ -490,8 +490,8 @@ impl<'a> Builder<'a> {
             let label = quoted(&lane.branch.label);
             let exit = exit(self, lane);
             let is_guard = !is_usual(lane) && exit.is_some();
-            let nth = fragment.branches.element_offset(lane.branch).unwrap_or(0);
-            let mut branch = Alternative { nth, label, is_guard, ..Alternative::default() };
+            let cases = self.shared.cases(lane.branch);
+            let mut branch = Alternative { cases, label, is_guard, ..Alternative::default() };
             branch.weight = if is_usual(lane) { weight } else { EXCEPTIONS };
             if is_usual(lane) && usual == 1 && rare == 0 && lane.outcome == Outcome::Success {
                 branch.inline = Some(lane.nodes);
@@ -516,8 +516,8 @@ impl<'a> Builder<'a> {
 /// A branch that is taken by chance.
 #[derive(Default)]
 struct Alternative<'a> {
-    /// Its place in its fragment.
-    nth: usize,
+    /// The values that take it, if its choice is shared.
+    cases: Vec<usize>,
     weight: u32,
     label: String,
     steps: Vec<Step>,
@@ -539,7 +539,7 @@ impl Alternative<'_> {
 fn cases(branches: Vec<Alternative>) -> impl Iterator<Item = Step> {
     let share = Ppm(Ppm::ONE.0 / branches.len() as u32);
     let used = branches.into_iter().filter(|branch| !branch.steps.is_empty());
-    used.map(move |branch| Step { share, case: Some(branch.nth), ..Step::group(branch.steps) })
+    used.map(move |branch| Step { share, cases: branch.cases, ..Step::group(branch.steps) })
 }
 
 /// The step that takes exactly one of some alternatives, unless all are empty.

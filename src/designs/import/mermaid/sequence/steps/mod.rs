@@ -25,7 +25,7 @@ use crate::mermaid::labels;
 use crate::names::one_line;
 use crate::words::has_word;
 use choices::{Decision, can_run_out, catch, mute_caught_rejections};
-use sharing::SharedChoice;
+use sharing::SharedChoices;
 
 /// How often a loop runs, unless the diagram says so.
 const TIMES: u16 = 3;
@@ -59,7 +59,7 @@ struct Builder<'a> {
     targets: Vec<Option<Target>>,
     /// The operations for each receiver and message.
     known: BTreeMap<(usize, Vec<String>), Vec<Target>>,
-    shared: Option<SharedChoice<'a>>,
+    shared: SharedChoices<'a>,
     /// By the ids of the branches and loops.
     decisions: BTreeMap<usize, Decision>,
     /// The steps of each frame before those of one operation are merged, until the audit has followed them.
@@ -83,7 +83,7 @@ pub fn add<'a>(
         frames,
         targets: frames.iter().map(|frame| frame.operation).collect(),
         known: BTreeMap::new(),
-        shared: SharedChoice::find(frames),
+        shared: SharedChoices::find(frames),
         decisions: BTreeMap::new(),
         drafts: vec![Some(Vec::new()); frames.len()],
         retried: Vec::new(),
@@ -183,9 +183,7 @@ impl<'a> Builder<'a> {
             nodes = &lanes[0];
         }
         let mut steps = Vec::from_iter(work(kind));
-        steps.extend(
-            self.shared.filter(|it| it.root == at).into_iter().flat_map(SharedChoice::draw),
-        );
+        steps.extend(self.shared.draw(at));
         let scope =
             Scope { frame, is_last: true, is_handler: false, response: None, times: 1, depth: 0 };
         self.extend(&mut steps, nodes, scope);
@@ -211,7 +209,7 @@ impl<'a> Builder<'a> {
     }
 
     fn is_shared(&self, branch: &Branch) -> bool {
-        self.shared.is_some_and(|it| it.fragment.branches.iter().any(|own| own.id == branch.id))
+        !self.shared.cases(branch).is_empty()
     }
 
     /// The block that takes the steps of a frame. A load cannot be called, and an operation ends with its response.

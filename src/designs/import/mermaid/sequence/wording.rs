@@ -68,7 +68,28 @@ fn outcomes(text: &str) -> impl Iterator<Item = Option<Outcome>> {
         .flat_map(|part| part.split(" or "))
         .flat_map(|part| part.split("(or "));
     // What is in brackets only explains, unless it is a status.
-    parts.map(|part| status(part).or_else(|| part.split('(').find_map(outcome_of_phrase)))
+    let is_data = is_timeout_data(text);
+    let said = move |phrase| outcome_of_phrase(phrase, is_data);
+    parts.map(move |part| status(part).or_else(|| part.split('(').find_map(said)))
+}
+
+/// Whether the timeout in a text is not the end of a call, but a setting, a field, or the limit of a session.
+fn is_timeout_data(text: &str) -> bool {
+    let is_named = split(text).array_windows().any(|[first, second]| {
+        second == "timeout" && has_word(first, "set get default custom has visibility")
+            || first == "timeout"
+                && has_word_prefix(second, "value setting config param set specifi")
+    });
+    let fields = text.split_once(['{', '(']).filter(|(_, rest)| rest.contains([',', '}', '=']));
+    let is_field = |field: &str| begins_with(field, "timeout");
+    is_named || is_lapse(text) || fields.is_some_and(|(_, rest)| rest.split(',').any(is_field))
+}
+
+/// Whether a text is about the time that a client may be idle.
+fn is_lapse(text: &str) -> bool {
+    split(text).array_windows().any(|[owner, word]| {
+        has_word(owner, "session idle inactivity") && has_word(word, "timeout timed times")
+    })
 }
 
 /// The gravest thing that a condition says, if anything. A name such as `invoice.payment_failed` or `offline mode` is data.
@@ -78,8 +99,9 @@ pub fn outcome(text: &str) -> Option<Outcome> {
     text.split(',').flat_map(outcomes).max().flatten().filter(|_| !is_name && !is_mode)
 }
 
-fn outcome_of_phrase(text: &str) -> Option<Outcome> {
-    let words = split(text);
+fn outcome_of_phrase(text: &str, is_timeout_data: bool) -> Option<Outcome> {
+    let mut words = split(text);
+    words.retain(|word| !is_timeout_data || !has_word(word, "timeout timed times"));
     // Phrases are written as one word.
     let phrases = (1..=3).flat_map(|length| words.windows(length).map(<[String]>::concat));
     let phrases = Vec::from_iter(phrases).join(" ");
@@ -87,7 +109,7 @@ fn outcome_of_phrase(text: &str) -> Option<Outcome> {
     let is_negated = |is_meant: &dyn Fn(&str) -> bool| {
         words.windows(2).any(|pair| {
             is_one_of(&pair[0], NEGATIONS) && is_meant(&pair[1])
-                || is_meant(&pair[0]) && pair[1] == "false"
+                || is_meant(&pair[0]) && is_one_of(&pair[1], "false null nil none")
         })
     };
     let is_outage = |text: &str| has_word(text, OUTAGES);
@@ -110,6 +132,7 @@ fn outcome_of_phrase(text: &str) -> Option<Outcome> {
     } else if is_negated(&|word| has_word(word, "ok success successful succeed")) {
         Some(Outcome::Error)
     } else if is_rejection(&phrases)
+        || is_lapse(text)
         || is_negated(&|word| has_word(word, SUCCESSES) || has_word(word, "exist enough"))
         || begins_with(text, "no") && has_word(text, "available found")
         || is_error(text) && has_word_prefix(text, CHECKS)
@@ -217,7 +240,7 @@ pub fn is_exhaustion(text: &str) -> bool {
 pub fn timeout(text: &str) -> Option<Duration> {
     let text = text.to_lowercase();
     let is_timeout = TIMEOUTS.iter().any(|phrase| text.contains(phrase));
-    if !is_timeout || has_word(&text, "session idle visibility") {
+    if !is_timeout || has_word(&text, "session idle visibility") || text.contains('{') {
         return None;
     }
     // Beside a retry, a time that stands apart is the pause before that.

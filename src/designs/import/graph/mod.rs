@@ -24,7 +24,7 @@ use crate::place::{Place, Places};
 
 pub use evidence::{Access, Build, Probe, Program, Volatile};
 pub use merge::merge;
-pub use operation::{Act, Call, Operation, Step, Target, fails, visit};
+pub use operation::{Act, Call, Operation, Step, Target, fails, raises, visit};
 pub use setting::{Setting, Settings};
 pub use stated::Stated;
 

@@ -170,7 +170,7 @@ impl Step {
     pub fn recovers_from(&self, component: usize) -> bool {
         self.all().into_iter().any(|step| {
             matches!(&step.act, Act::Try { body, handler, .. }
-                if !fails(handler) && body.iter().any(|step| step.uses(component)))
+                if !raises(handler) && body.iter().any(|step| step.uses(component)))
         })
     }
 }
@@ -178,6 +178,11 @@ impl Step {
 /// Whether some steps always end with a failure.
 pub fn fails(steps: &[Step]) -> bool {
     matches!(steps.last(), Some(Step { act: Act::Fail, share: Ppm::ONE, .. }))
+}
+
+/// Whether some steps always end with a failure or a rejection.
+pub fn raises(steps: &[Step]) -> bool {
+    matches!(steps.last(), Some(Step { act: Act::Fail | Act::Reject, share: Ppm::ONE, .. }))
 }
 
 /// Lets `change` see each step, after those that are nested in it.

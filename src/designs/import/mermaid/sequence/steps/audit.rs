@@ -24,6 +24,8 @@ const DISCARDED: &str = "These refusals drop the event, and publish no dead lett
 const SECOND: &str = "These messages follow a response, and are taken for a part of it";
 const OVERTAKING: &str = "These responses do not wait for the last call to their sender";
 const FAILED: &str = "The design answers with an error in place of these responses";
+const REJECTED: &str =
+    "These errors are rejections in the design, which no caller retries and no promise counts";
 const ENDED: &str =
     "These calls are drawn below an error branch, but a request that takes it ends before them";
 const EARLY: &str = "These calls are made earlier than they are drawn";
@@ -286,7 +288,9 @@ impl<'a> Builder<'a> {
 
     /// The outermost caller that gets the error of a branch must not be drawn with a success.
     fn check_failure(&mut self, branch: &Branch, later: &[&Message]) -> Option<()> {
-        let Decision::Raised(raiser) = *self.decisions.get(&branch.id)? else { return None };
+        let Decision::Raised(raiser, rejects) = *self.decisions.get(&branch.id)? else {
+            return None;
+        };
         let chain = Vec::from_iter(waiting(self.frames, raiser));
         let passes_on = |[callee, caller]: &&[usize; 2]| {
             let recovers = |step: &Step| step.recovers_from(self.frames[*callee].component);
@@ -310,11 +314,13 @@ impl<'a> Builder<'a> {
         let (response, is_later) =
             chain[1..].iter().take(failing.len()).rev().find_map(|at| answer(*at))?;
         // Within the branch, a response that says nothing stands for the error.
-        let is_refusal = wording::status(&response.text) == Some(Outcome::Rejection)
-            && branch.outcome >= Outcome::Error;
-        let is_lost =
-            is_refusal || response.outcome().map_or(is_later, |it| it == Outcome::Success);
-        let item = format!("{} after {}", self.cite(response), quoted(&branch.label));
-        is_lost.then(|| self.note(FAILED, item))
+        let is_lost = response.outcome().map_or(is_later, |it| it == Outcome::Success);
+        let head = match wording::status(&response.text) {
+            Some(Outcome::Outage) if rejects => REJECTED,
+            Some(Outcome::Rejection) if !rejects => FAILED,
+            _ => is_lost.then_some(FAILED)?,
+        };
+        self.note(head, format!("{} after {}", self.cite(response), quoted(&branch.label)));
+        Some(())
     }
 }

@@ -18,7 +18,7 @@ use kernel::action::Ppm;
 use language::assumptions::Aspect;
 
 use super::{Builder, Frame, Scope, has_calls, located, one_of, quoted, response, targets_of};
-use crate::graph::{Act, Graph, Step, Target, fails, visit};
+use crate::graph::{Act, Graph, Step, Target, fails, raises, visit};
 use crate::kind::Kind;
 use crate::mermaid::sequence::calls::Node;
 use crate::mermaid::sequence::wording::{self, Outcome, discards};
@@ -46,8 +46,8 @@ struct Lane<'a> {
 /// What the frame that has decided a branch tells its caller.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Decision {
-    /// With the index of that frame.
-    Raised(usize),
+    /// With the index of that frame, and whether it ends with `reject`.
+    Raised(usize, bool),
     Hidden,
 }
 
@@ -109,7 +109,7 @@ pub fn catch(steps: &mut Vec<Step>, at: usize, mut handler: Vec<Step>, why: &str
             step.why = "the sender waits, since it handles a failure".into();
         }
     });
-    if on_success.is_empty() && can_run_out(&subject) && fails(&handler) {
+    if on_success.is_empty() && can_run_out(&subject) && raises(&handler) {
         // Nothing has failed, so callers must not retry.
         let steps = [&handler[..handler.len() - 1], &[Act::Reject.into()]].concat();
         let why = "the loop has run out".into();
@@ -152,7 +152,10 @@ impl<'a> Builder<'a> {
     fn refusal(&self, response: Option<&Message>, is_error: bool) -> Act {
         let to_broker = response.filter(|it| self.graph.kind(it.to) == Kind::Broker);
         let nack = to_broker.map_or("", |message| &message.text);
-        let is_failure = !discards(nack) && (is_error || wording::asks_for_retry(nack));
+        let is_refused =
+            response.is_some_and(|it| wording::status(&it.text) == Some(Outcome::Rejection));
+        let is_failure =
+            !discards(nack) && (is_error && !is_refused || wording::asks_for_retry(nack));
         if is_failure { Act::Fail } else { Act::Reject }
     }
 
@@ -312,7 +315,7 @@ impl<'a> Builder<'a> {
         let mut by_failure = Vec::new();
         for mut lane in lanes {
             let decision = self.decisions.get(&lane.branch.id).copied();
-            let is_raised = matches!(decision, Some(Decision::Raised(_)));
+            let is_raised = matches!(decision, Some(Decision::Raised(..)));
             let own = response(lane.nodes);
             let recovers = own.and_then(Message::outcome) == Some(Outcome::Success)
                 || own.is_some_and(|it| discards(&it.text));
@@ -440,10 +443,11 @@ impl<'a> Builder<'a> {
     }
 
     fn decide(&mut self, lane: &Lane, scope: Scope, steps: &[Step]) {
-        let end = steps.last().filter(|last| last.share == Ppm::ONE);
-        let is_raised = end.is_some_and(|last| matches!(last.act, Act::Fail | Act::Reject));
-        let raiser = self.frames.element_offset(scope.frame).filter(|_| is_raised);
-        self.decisions.insert(lane.branch.id, raiser.map_or(Decision::Hidden, Decision::Raised));
+        let decision = match self.frames.element_offset(scope.frame) {
+            Some(raiser) if raises(steps) => Decision::Raised(raiser, !fails(steps)),
+            _ => Decision::Hidden,
+        };
+        self.decisions.insert(lane.branch.id, decision);
     }
 
     /// The steps of the lanes that are taken by chance. If they are optional, an empty alternative comes last.

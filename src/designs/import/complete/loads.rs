@@ -45,6 +45,7 @@ pub fn add(graph: &mut Graph, names: &mut Names) -> Result<(), String> {
         Kind::Broker | Kind::External => !successors[*it].is_empty(),
         kind => kind.is_service(),
     };
+    let has_entry = |block: &usize| graph.targets(*block).any(|target| graph[target].is_entry);
     // Of services that call each other, the entry is the first one that is exposed.
     let mut candidates: Vec<usize> = blocks.iter().copied().filter(can_enter).collect();
     by_key(&mut candidates, |it| {
@@ -57,15 +58,15 @@ pub fn add(graph: &mut Graph, names: &mut Names) -> Result<(), String> {
             (true, true) if kind.is_service() => 2,
             (false, false) => 3,
             (true, true) => 4,
-            (true, false) => 5,
+            // A broker whose first event a diagram draws comes before the consumer that also publishes there.
+            (true, false) => 5 + u64::from(!has_entry(it)),
         }
     });
     let loads = starts.len();
     let mut reached = spread(&successors, &starts);
     for candidate in candidates {
-        let has_entry = graph.targets(candidate).any(|target| graph[target].is_entry);
         if !reached[candidate]
-            || has_entry
+            || has_entry(&candidate)
                 && graph.to(candidate).all(|arrow| graph.used_by(arrow.from).contains(&candidate))
         {
             starts.push(candidate);

@@ -11,15 +11,15 @@ use crate::words::has_word;
 
 impl<'a> Walker<'a, '_> {
     /// Whether a message to a broker asks for events: by its words, or as the first of an idle service that then gets one.
-    pub(super) fn is_poll(&self, Message { from, to, text, .. }: &Message) -> bool {
+    pub(super) fn is_poll(&self, message @ Message { from, to, text, .. }: &Message) -> bool {
         let is_idle = self.state.current[*from] == *from && self.frames[*from].nodes.is_empty();
         let is_answered =
             self.next_of(*from).is_some_and(|it| it.from == *to && !wording::is_receipt(&it.text));
+        let acknowledges = |it: &Message| it.from == *from && wording::is_acknowledgement(&it.text);
+        let has_events =
+            self.state.published.contains_key(to) || self.exchange(message).any(acknowledges);
         wording::is_fetch(text)
-            || is_idle
-                && is_answered
-                && self.state.published.contains_key(to)
-                && !wording::is_publication(text)
+            || is_idle && is_answered && has_events && !wording::is_publication(text)
     }
 
     /// Lets a service consume the events that a message names, or else those that were published last.

@@ -185,18 +185,17 @@ impl<'a> Walker<'a, '_> {
 
         // The diagram goes on from its usual branch.
         let usual = branches.iter().rposition(|branch| branch.outcome == Outcome::Success);
-        let Some(end) =
-            usual.and_then(|nth| ends.get(nth)).filter(|_| *operator != Operator::Break)
-        else {
-            return;
-        };
-        self.state = end.clone();
-        let is_optional = ends.len() == 1 && *operator == Operator::Choice;
-        self.state.responded.retain(|frame| {
-            *frame >= lengths.len()
-                || before.responded.contains(frame)
-                || !is_optional && ends.iter().all(|end| end.responded.contains(frame))
-        });
+        if let Some(end) = usual.and_then(|nth| ends.get(nth))
+            && *operator != Operator::Break
+        {
+            self.state = end.clone();
+            let is_optional = ends.len() == 1 && *operator == Operator::Choice;
+            self.state.responded.retain(|frame| {
+                *frame >= lengths.len()
+                    || before.responded.contains(frame)
+                    || !is_optional && ends.iter().all(|end| end.responded.contains(frame))
+            });
+        }
         for (broker, events) in ends.iter().flat_map(|end| &end.published) {
             let known = self.state.published.entry(*broker).or_default();
             if before.published.get(broker) != Some(events) {
@@ -265,7 +264,10 @@ impl<'a> Walker<'a, '_> {
             // A poll and its response are one delivery.
             self.polls.insert((to, from), text);
             self.frames[to].nodes.push(Node::Heard(message));
-        } else if self.state.published.contains_key(&to) || wording::event_name(text).is_some() {
+        } else if self.state.published.contains_key(&to)
+            || self.next_of(from).is_some()
+            || wording::event_name(text).is_some()
+        {
             self.deliver(to, from, message);
         } else {
             self.graph.connect(arrow(Meaning::Consumes));

@@ -375,8 +375,9 @@ impl<'a> Walker<'a, '_> {
             _ => {
                 !self.frames.iter().any(|it| it.caller == Some(own) && it.component == to)
                     && !self
-                        .exchange(message)
-                        .next()
+                        .ahead()
+                        .take_while(|it| self.graph.kind(it.from) != Kind::Load || it.is_dotted)
+                        .find(|it| it.has_ends_of(message))
                         .is_some_and(|next| next.is_dotted || next.from == from)
             }
         }

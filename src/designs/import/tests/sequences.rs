@@ -24,6 +24,12 @@ fn a_client_that_gets_a_response_has_asked() {
     drawn("Shop->>DB: load|Shop-->>Client: 200", &["do shop.handle", "request is added", "!send"]);
 }
 
+#[test]
+fn a_browser_and_its_user_are_one_load() {
+    let login = "Browser->>Idp: open|Idp-->>User: form|User->>Idp: log in|Browser->>App: callback";
+    drawn(login, &["do idp.open idp.log-in app.callback", "!inbox", "!load user"]);
+}
+
 /// Each line has statements that follow `User->>Shop: buy` in line 2, and then the phrases of their import.
 /// `survives db` and `needs db` say what a run without that block does.
 const SHAPES: &str = include_str!("shapes.txt");

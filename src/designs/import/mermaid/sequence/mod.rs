@@ -17,7 +17,8 @@ use super::text::{Diagram, first_word, plain, setting};
 use super::{labels, sketch::Sketch};
 use crate::graph::{Graph, MAX_ARROWS};
 use crate::kind::{Guess, Kind};
-use crate::names::is_one_of;
+use crate::names::{is_one_of, split};
+use crate::words::has_word;
 use wording::{Outcome, outcome};
 
 /// The deepest nesting of fragments and calls that is followed.
@@ -314,14 +315,23 @@ impl Reader {
         };
     }
 
+    /// The participant at an end of a message. If a browser begins the diagram, it stands for its user too.
+    fn end(&mut self, id: &str) -> usize {
+        let own = self.sketch.node(id);
+        let first = messages(&self.items).next().map_or(own, |message| message.from);
+        let [name, client] = [own, first].map(|at| &self.sketch.nodes[at].label);
+        let is_user = split(name).last().is_some_and(|word| word == "user");
+        if is_user && has_word(client, "browser") { first } else { own }
+    }
+
     fn message(&mut self, number: usize, line: &str) -> Option<()> {
         let (from, arrow, to, text) = message(line)?;
-        let from = self.sketch.node(from);
+        let from = self.end(from);
         // A status for an unknown name is meant for the client, as when `Customer` is once called `Client`.
         let is_stray = self.sketch.find(to).is_none() && wording::begins_with_status(text);
         let client =
             messages(&self.items).next().map(|it| it.from).filter(|it| is_stray && *it != from);
-        let to = client.unwrap_or_else(|| self.sketch.node(to));
+        let to = client.unwrap_or_else(|| self.end(to));
         let message = Message {
             line: number,
             from,

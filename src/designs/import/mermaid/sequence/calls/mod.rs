@@ -478,7 +478,9 @@ impl<'a> Walker<'a, '_> {
         let name = words::guess(&self.graph.components[*to].title());
         let is_monitor = name.is_some_and(|name| name.kind == Kind::Omitted);
         let is_webhook = sender == Kind::External && has_word(text, "webhook callback");
-        let is_answered = self.exchange(message).any(|later| later.from == *to);
+        // A client follows a redirect at once, and gets the answer itself.
+        let is_answered = self.exchange(message).any(|later| later.from == *to)
+            || has_word(text, "redirect 302 303");
         match self.graph.kind(*to) {
             Kind::Load => Some("nobody waits for a notification"),
             _ if sender.is_passive() && !self.is_dead(message) => Some("a trigger does not wait"),

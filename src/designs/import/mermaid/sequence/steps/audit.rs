@@ -21,6 +21,7 @@ const LEFT_OUT: &str = "The design does not send these messages as they are draw
 const SOLID: &str = "Solid arrows back to a caller that waits are taken for responses";
 const ACKNOWLEDGED: &str = "These messages to a broker are taken for acknowledgements";
 const DISCARDED: &str = "These refusals drop the event, and publish no dead letter themselves";
+const UNASKED: &str = "These statuses reach a service that waits for none, and are taken for calls";
 const SECOND: &str = "These messages follow a response, and are taken for a part of it";
 const OVERTAKING: &str = "These responses do not wait for the last call to their sender";
 const FAILED: &str = "The design answers with an error in place of these responses";
@@ -158,6 +159,11 @@ impl<'a> Builder<'a> {
         let is_relayed = call.is_some_and(|(caller, it)| frames[caller].component != it.from);
         if is_relayed && !frames[at].is_outbox {
             self.note_call(RELAYED, at);
+        }
+        if call.is_some_and(|(_, it)| wording::begins_with_status(&it.text))
+            && self.graph.kind(frames[at].component).is_service()
+        {
+            self.note_call(UNASKED, at);
         }
         let is_event = |target: &Target| self.graph.kind(target.component) == Kind::Broker;
         if let Some(event) = frames[at].operation.filter(is_event) {

@@ -364,7 +364,7 @@ pub fn writes(text: &str) -> Option<bool> {
                          expire evict revoke refresh register apply claim exec zincrby hincrby sadd";
     let words = split(&text.replace("for update", "").replace("FOR UPDATE", ""));
     let is_named = words.iter().any(|word| is_one_of(word, WRITES)).then_some(true);
-    let verbs = split(text).into_iter().find_map(|word| {
+    let verbs = split(&text.replace("cache.", "")).into_iter().find_map(|word| {
         let writes = is_write(&word) || has_word_prefix(&word, STEMS) || has_word(&word, VERBS);
         (writes || has_word_prefix(&word, READS)).then_some(writes)
     });

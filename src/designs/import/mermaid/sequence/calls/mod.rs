@@ -485,7 +485,7 @@ impl<'a> Walker<'a, '_> {
             Kind::Load => Some("nobody waits for a notification"),
             _ if sender.is_passive() && !self.is_dead(message) => Some("a trigger does not wait"),
             kind if kind.is_passive() => None,
-            _ if message.is_async => Some(""),
+            _ if message.is_async || has_word(text, "fire") && has_word(text, "forget") => Some(""),
             _ if message.is_dotted && !is_answered => Some("nobody waits for a dotted arrow"),
             _ if is_webhook => Some("nobody waits for a webhook"),
             _ => is_monitor.then_some("nobody waits for a monitoring product"),

@@ -24,6 +24,16 @@ fn names(report: &Report) -> String {
     report.parts.iter().map(|it| &*it.name).collect::<Vec<_>>().join(" ")
 }
 
+/// Each paragraph is a diagram. `=>` gives the pieces of its design, and `?>` a phrase that may also be in a comment.
+#[test]
+fn each_diagram_gives_its_design() {
+    for case in include_str!("diagrams.txt").split("\n\n") {
+        let after = |sign| Vec::from_iter(case.lines().filter_map(|line| line.strip_prefix(sign)));
+        let diagram = Vec::from_iter(case.lines().take_while(|line| !line.starts_with(['=', '?'])));
+        assert_has(&has(&diagram.join("\n"), &after("=> ")).scenario, &after("?> "));
+    }
+}
+
 #[test]
 fn kinds_come_from_whole_words() {
     for (kind, names) in [
@@ -90,12 +100,6 @@ fn arrows_of_a_subgraph_apply_to_its_members() {
 }
 
 #[test]
-fn titles_give_regions_and_zones() {
-    let text = "graph LR\n lb --> a & b\n subgraph eu-west-1\n subgraph AZ 1\n a[Web 1]\n end\n subgraph AZ 2\n b[Web 2]\n end\n end";
-    has(text, &["region eu-west-1 zones=2", "replicas=2", "zone=eu-west-1a,eu-west-1b"]);
-}
-
-#[test]
 fn the_diagram_of_a_system_is_preferred_and_others_can_be_chosen() {
     let fenced = |it: &str| format!("```mermaid\n{it}\n```\n");
     let text =
@@ -141,23 +145,11 @@ fn a_junction_fans_out() {
 }
 
 #[test]
-fn one_arrow_can_publish_and_consume() {
-    let text = "graph LR\n api -->|publishes and consumes| Kafka";
-    has(text, &["publish kafka.message", "on kafka.message"]);
-}
-
-#[test]
 fn spacers_and_networks_are_left_out() {
     let text =
         "graph LR\n web --> api --> m[Metrics<br/>Prometheus]\n gap[\" \"]\n net[Database subnet]";
     let kinds: Vec<Kind> = has(text, &[]).parts.iter().map(|it| it.kind).collect();
     assert_eq!(kinds[2..], [Kind::Omitted; 3]);
-}
-
-#[test]
-fn the_third_of_some_numbered_nodes_is_no_bucket() {
-    has("graph LR\n S1[Cart] --> S2[Prices] --> S3[Stock]", &["service stock"]);
-    has("graph LR\n api --> S3[Pictures]", &["store pictures"]);
 }
 
 #[test]
@@ -176,59 +168,9 @@ fn names_lose_types_and_ports_and_namesakes_get_their_ids() {
 }
 
 #[test]
-fn labels_give_replicas_and_retries() {
-    let text = "graph LR\n web[Web<br>×4] -->|REST, 3 retries| api[API<br>x64] -->|SQL, timeout 2s| db[(Orders<br>3 nodes)]";
-    let pieces = "web replicas=4 … service api on … orders replicas=3 … web -> api … retries=3 … api -> orders";
-    assert!(has(text, &[pieces]).scenario.contains("api -> orders timeout=2s"));
-}
-
-#[test]
-fn arrows_name_their_events() {
-    let text = "graph LR\n shop -->|publishes order.placed/paid| Kafka\n stock -->|consumes order.paid, emits ProductSold| Kafka\n \
-                Kafka -->|ProductSold| mail";
-    let stock = "service stock on kafka.order-paid: work 2..5ms publish kafka.product-sold service mail on kafka.product-sold";
-    has(text, &["publish kafka.order-placed publish kafka.order-paid", stock]);
-}
-
-#[test]
-fn a_store_is_only_read_if_a_label_says_so() {
-    let text = "graph LR\n api --> a[(Read-only copy)]\n api -->|читает| db";
-    has(text, &["read read-only-copy read db store"]);
-}
-
-#[test]
-fn what_arrows_do_not_say_is_marked_as_a_guess() {
-    let text = "graph LR\n User --> api --> db & Redis\n api -->|files| User\n api <--> Stripe\n api -->|schedules jobs| mail";
-    let design = has(text, &["send mail."]).scenario;
-    let guesses = [
-        "the read goes through Redis",
-        "its arrow to User is a response",
-        "which end calls",
-        "the steps are a guess",
-    ];
-    assert_has(&design, &guesses);
-    assert!(!has("graph LR\n api --> db & r[Redis rate limiter]", &[]).scenario.contains(" via "));
-}
-
-#[test]
 fn routes_in_the_label_of_a_broker_get_a_remark() {
     let report = has("graph LR\n shop --> k[Kafka<br>Paid → Mail]", &["broker kafka"]);
     assert!(report.remarks.concat().contains("routes that the label of Kafka lists"));
-}
-
-#[test]
-fn what_a_diagram_leaves_open_gets_a_comment() {
-    for (lines, guess) in [
-        ("api -->|only on the first login| mail", "“only on the first login” is a plain call"),
-        ("api -->|저장| db", "“저장” has no known verb"),
-        ("api[API<br>HPA 3..20] --> db", "no autoscaling"),
-        ("api -->|Persistence| db", "read db; write db"),
-        ("api --> Ledger", "nothing in the diagram tells its kind"),
-        ("gateway --> shop & auth", "one backend, in equal shares"),
-        ("api --> a[(DB primary)] & b[(DB replica)]", "DB replica is its replica"),
-    ] {
-        assert_has(&has(&format!("graph LR\n {lines}"), &[]).scenario, &[guess]);
-    }
 }
 
 #[test]
@@ -251,70 +193,10 @@ fn a_consumer_does_not_get_its_own_events() {
 }
 
 #[test]
-fn messages_tell_clients_events_and_writes() {
-    let text = "sequenceDiagram\n Bus->>api: POST /fix\n api->>Kafka: publish<br>bus.<br>moved\n api->>db: state = SEEN";
-    has(text, &["load bus", "publish kafka.bus-moved", "write db"]);
-}
-
-#[test]
-fn joined_replicas_are_not_doubted() {
-    let text = "graph LR\n api --> b[(DB replica)] & a[(DB primary)]\n a --> b";
-    assert!(!has(text, &["replicas=2"]).scenario.contains("no replica"));
-}
-
-#[test]
-fn only_failures_are_dead_letters() {
-    let text = "graph LR\n api --> q[Job queue] --> worker --> d[Job DLQ] --> audit\n q --> d";
-    has(text, &["publish job-dlq.message if 1%", "on job-dlq.message"]);
-    let text = "graph LR\n api -->|publish order.paid, order.failed| Kafka --> mail";
-    assert!(!has(text, &["publish kafka.order-paid"]).scenario.contains("order-paid if"));
-}
-
-#[test]
-fn a_timeout_on_an_arrow_is_applied() {
-    for (label, wanted) in
-        [("timeout: 1.5s", "timeout=1.5s"), ("HTTP, 300 ms timeout", "timeout=300ms")]
-    {
-        has(&format!("graph LR\n api -->|{label}| pay"), &[wanted]);
-    }
-    assert!(
-        has("graph LR\n api -->|with timeout| pay", &[]).scenario.contains("no timeout is taken")
-    );
-}
-
-#[test]
-fn a_gateway_checks_tokens_and_remembers_addresses() {
-    let text = "graph LR\n Gateway --> shop & mail & Eureka\n Gateway -->|verify token| auth";
-    has(text, &["eureka.handle if 1%", "auth.verify-token", "if 50%: shop.handle"]);
-}
-
-#[test]
-fn schedulers_have_periods() {
-    has("graph LR\n sweeper -->|every 30s| db", &["sweeper-schedule", "30s"]);
-    has("graph LR\n Scheduler --> db", &["cron scheduler-schedule every 5s"]);
-    let text = "C4Container\n Container(a, \"Sweeper\", \"Go\", \"Runs every minute\")";
-    has(text, &["sweeper-schedule"]);
-}
-
-#[test]
-fn a_replica_joins_its_primary_without_an_arrow() {
-    let text = "graph LR\n api --> a[(Orders DB)] & b[(Orders DB replica)] & c[(Users DB replica)]";
-    has(text, &["store orders-db replicas=2", "store users-db-replica"]);
-}
-
-#[test]
 fn libraries_plans_ports_and_fields_are_not_taken_for_more() {
     let text = "graph LR\n a[Shop Port 8080] -->|imports| money\n a --> r[Redis (planned)]\n \
                 a -->|publish order.paid with orderId| Kafka";
     let report = has(text, &["shop.handle", "kafka.order-paid"]);
     assert_eq!(report.parts.iter().filter(|it| it.kind == Kind::Omitted).count(), 2);
     assert!(!report.scenario.contains("order-id"));
-}
-
-#[test]
-fn an_external_database_is_a_store_and_a_lost_trigger_is_named() {
-    let text = "C4Container\n System_Ext(p, \"PostgreSQL\")\n Rel(api, p, \"Data storage\")";
-    has(text, &["read postgresql"]);
-    let text = "graph LR\n api --> b[(Bucket)] -->|triggers| resize";
-    assert!(has(text, &[]).scenario.contains("do not start it"));
 }

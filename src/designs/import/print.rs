@@ -38,11 +38,9 @@ pub fn statements(
         }
         component.operations.iter().map(|it| names.choose(&[&it.name, "handle"])).collect()
     });
-    let mut steps = graph.components.iter().flat_map(Component::steps);
-    let has_value = steps.any(|step| matches!(step.act, Act::Assign(_)));
     let mut printer = Printer {
         graph,
-        has_value,
+        sets_value: false,
         operations: names.collect(),
         lines: comments,
         reasons: Vec::new(),
@@ -79,8 +77,8 @@ pub fn scenario(graph: &Graph, plan: &Plan, lines: &[String]) -> Result<String, 
 
 struct Printer<'a> {
     graph: &'a Graph,
-    /// Whether requests have a value, which an event passes on only if it says so.
-    has_value: bool,
+    /// Whether the current operation assigns `value`. A call without `with` would pass on the argument instead.
+    sets_value: bool,
     /// The names of each component's operations.
     operations: Vec<Vec<String>>,
     lines: Vec<String>,
@@ -269,6 +267,8 @@ impl Printer<'_> {
             _ => format!("on {name}{settings}:"),
         };
         self.line(1, head, &[guessed(&operation.why)]);
+        let mut steps = operation.steps.iter().flat_map(Step::all);
+        self.sets_value = steps.any(|step| matches!(step.act, Act::Assign(_)));
         self.steps(2, &operation.steps);
     }
 
@@ -352,19 +352,17 @@ impl Printer<'_> {
 
     fn call(&self, Call { target, via, .. }: Call) -> String {
         let name = self.name(target.component);
+        let with = if self.sets_value { " with value" } else { "" };
         let code = match self.graph.kind(target.component) {
             Kind::Store | Kind::Cache if is_write(&self.graph[target].name) => {
                 return format!("write {name}");
             }
             Kind::Store | Kind::Cache => format!("read {name}"),
-            Kind::Broker if self.has_value => {
-                format!("publish {} with value", self.qualified(target))
-            }
-            Kind::Broker => format!("publish {}", self.qualified(target)),
+            Kind::Broker => format!("publish {}{with}", self.qualified(target)),
             // A consumer is reached through its event.
             _ => match self.graph[target].event {
-                Some(event) => return format!("publish {}", self.qualified(event)),
-                None => self.qualified(target),
+                Some(event) => return format!("publish {}{with}", self.qualified(event)),
+                None => self.qualified(target) + with,
             },
         };
         via.map_or(code.clone(), |cache| format!("{code} via {}", self.name(cache)))

@@ -153,7 +153,9 @@ fn find_queue(graph: &mut Graph, items: &mut [Item], at: usize) {
     // What a cache passes on to another participant is an event, with or without a verb.
     let passed_on = |from: usize| messages(items).filter(move |it| it.from == at && it.to != from);
     let is_event = |own: &Message| passed_on(own.from).any(|it| it.text.contains(&own.text));
+    let enqueued = enqueued(items, at);
     let values = inbound.iter().filter(|it| has_values && is_value(&it.text) && !is_event(it));
+    let values = values.filter(|it| !enqueued.contains(&it.line));
     let values = Vec::from_iter(values.map(|message| message.line));
 
     if is_queue && !is_stated && kind != Kind::Broker {
@@ -175,6 +177,29 @@ fn find_queue(graph: &mut Graph, items: &mut [Item], at: usize) {
         graph.components[cache] = Component { id, label, guess, ..broker };
         move_values(items, at, cache, &values, &mut None);
     }
+}
+
+/// The lines of the messages to a queue that a delivery follows, for which no earlier publication accounts.
+fn enqueued(items: &[Item], queue: usize) -> Vec<usize> {
+    let mut lines = Vec::new();
+    let mut pending = 0_usize;
+    let mut latest: Option<&Message> = None;
+    for message in messages(items).filter(|it| [it.from, it.to].contains(&queue)) {
+        let is_inbound = message.to == queue;
+        let peer = if is_inbound { message.from } else { message.to };
+        if is_inbound && !is_consumption(&message.text) {
+            pending += usize::from(is_publication(&message.text));
+            latest = Some(message);
+        } else if latest.is_none_or(|it| it.from != peer) || is_consumption(&message.text) {
+            let cause = latest.take().filter(|it| pending == 0 && it.from != peer);
+            lines.extend(cause.map(|it| it.line));
+            pending = pending.saturating_sub(1);
+        } else if !wording::is_receipt(&message.text) {
+            // A response with data shows a read.
+            latest = None;
+        }
+    }
+    lines
 }
 
 /// Whether a message to a cache is about a value, and not about its queue.

@@ -120,6 +120,11 @@ pub fn waiting(frames: &[Frame], frame: usize) -> impl Iterator<Item = usize> {
     std::iter::successors(Some(frame), next).take(MAX_DEPTH)
 }
 
+/// Whether a frame is part of work that a delivery or a `send` has started.
+pub fn is_detached(frames: &[Frame], frame: usize) -> bool {
+    waiting(frames, frame).last().is_some_and(|root| frames[root].message.is_some())
+}
+
 impl Frame<'_> {
     /// Its caller, and those that wait behind that.
     pub fn callers(&self, frames: &[Frame]) -> impl Iterator<Item = usize> {
@@ -213,6 +218,9 @@ impl<'a> Walker<'a, '_> {
             why: format!("it stands for “{}”", one_line(text, 40)),
             ..Arrow::new(from, to, meaning)
         };
+        if sender == Kind::Load {
+            self.state.current[from] = self.prompt(from).unwrap_or(from);
+        }
         let latest = self.state.current[from];
         let mut is_passed_on = false;
         // Others may have called the sender while the receiver was waiting for it.
@@ -426,7 +434,7 @@ impl<'a> Walker<'a, '_> {
     }
 
     fn start(&mut self, message: &'a Message, mut frame: Frame<'a>) -> usize {
-        // What a client does after a notification is still part of its own flow.
+        // Only `prompt` moves a client out of its own flow.
         if self.graph.kind(frame.component) != Kind::Load {
             self.state.current[frame.component] = self.frames.len();
         }
@@ -470,6 +478,17 @@ impl<'a> Walker<'a, '_> {
         let is_client = root == client && self.graph.kind(client) == Kind::Load;
         let is_new = chain[1..].iter().all(|at| self.frames[*at].component != service);
         (is_client && is_new && is_open && goes_on).then_some(caller)
+    }
+
+    /// The last notification from background work to a client. Its load could not wait for that, so its inbox goes on.
+    fn prompt(&self, client: usize) -> Option<usize> {
+        self.frames.iter().rposition(|Frame { component, caller, path, .. }| {
+            let is_around =
+                |(_, branch): &(_, &Branch)| self.path.iter().any(|it| it.1.id == branch.id);
+            *component == client
+                && path.iter().all(is_around)
+                && caller.is_some_and(|at| is_detached(&self.frames, at))
+        })
     }
 
     /// Why the sender of a message does not wait, if it does not. A response can still show that it does.

@@ -30,6 +30,7 @@ const REJECTED: &str =
 const ENDED: &str =
     "These calls are drawn below an error branch, but a request that takes it ends before them";
 const EARLY: &str = "These calls are made earlier than they are drawn";
+const PROMPTED: &str = "These requests follow a notification, so the client's inbox makes them, and no promise counts them";
 const LATE: &str = "These calls are drawn after the response, but it waits for them";
 const NARROWED: &str = "These calls are drawn after a choice, but follow only one branch";
 const BOTH: &str = "These are drawn as alternatives, but one request can make calls of both";
@@ -159,6 +160,10 @@ impl<'a> Builder<'a> {
         let is_relayed = call.is_some_and(|(caller, it)| frames[caller].component != it.from);
         if is_relayed && !frames[at].is_outbox {
             self.note_call(RELAYED, at);
+        }
+        let sender = call.map(|(caller, _)| &frames[caller]).filter(|it| it.caller.is_some());
+        if sender.is_some_and(|it| self.graph.kind(it.component) == Kind::Load) {
+            self.note_call(PROMPTED, at);
         }
         if call.is_some_and(|(_, it)| wording::begins_with_status(&it.text))
             && self.graph.kind(frames[at].component).is_service()

@@ -11,7 +11,7 @@ use super::{Branch, Builder, Fragment, Frame, Item, LOOKAHEAD, Message, Node, Op
 use super::{Decision, located, messages, quoted};
 use crate::graph::{Act, Step, Target};
 use crate::kind::Kind;
-use crate::mermaid::sequence::calls::{fork, waiting};
+use crate::mermaid::sequence::calls::{fork, is_detached, waiting};
 use crate::mermaid::sequence::{outcomes::HAPPY_PATH, wording};
 
 /// The deepest nesting of calls and steps that is followed, which bounds the stack.
@@ -30,6 +30,7 @@ const REJECTED: &str =
 const ENDED: &str =
     "These calls are drawn below an error branch, but a request that takes it ends before them";
 const EARLY: &str = "These calls are made earlier than they are drawn";
+const UNORDERED: &str = "These messages do not wait for background work that is drawn above them";
 const PROMPTED: &str = "These requests follow a notification, so the client's inbox makes them, and no promise counts them";
 const LATE: &str = "These calls are drawn after the response, but it waits for them";
 const NARROWED: &str = "These calls are drawn after a choice, but follow only one branch";
@@ -205,6 +206,15 @@ impl<'a> Builder<'a> {
         }
 
         let is_before = |other: &usize| fork(&frames[*other].path, &frames[at].path).is_none();
+        if let Some(message) = frames[at].message.filter(|_| !frames[at].is_background)
+            && let Some(cause) = (0..at).rev().filter(is_before).find(|it| self.leads_to(*it, at))
+            && let Some(above) = frames[cause].message
+            && !past.contains(&cause)
+            && is_detached(frames, cause)
+        {
+            let [later, above] = [message, above].map(|it| self.cite(it));
+            self.note(UNORDERED, format!("{later} can run before {above}"));
+        }
         if (0..at).rev().take(LOOKAHEAD).filter(is_before).any(|other| self.is_stacked(at, other)) {
             self.note_call(STACKED, at);
         }
@@ -216,8 +226,31 @@ impl<'a> Builder<'a> {
         }
     }
 
+    /// Whether a reader takes an earlier message for what leads to a later one, if nothing closer does.
+    /// A service acts on what it gets. Whatever is above leads to a client's request, to a further request to one
+    /// service, and to a delivery that does not name its event.
+    fn leads_to(&self, earlier: usize, later: usize) -> bool {
+        let Frame { message, events, text, component, caller, .. } = &self.frames[later];
+        let Some(message) = message else { return false };
+        let is_further = self.graph.kind(*component).is_service()
+            && self.frames[..earlier]
+                .iter()
+                .any(|it| (it.component, it.caller) == (*component, *caller));
+        let said = wording::event_words(text);
+        let is_named = |event: &Target| {
+            let words = Vec::from_iter(self.graph[*event].name.split('-'));
+            let shared = words.iter().filter(|it| said.iter().any(|own| wording::is_akin(own, it)));
+            said.is_empty() || 2 * shared.count() > words.len().min(said.len())
+        };
+        match &events[..] {
+            [] if is_further || self.graph.kind(message.from) == Kind::Load => true,
+            [] => self.frames[earlier].component == message.from,
+            events => !events.iter().any(is_named),
+        }
+    }
+
     fn check_nodes(&mut self, frame: &Frame, nodes: &[Node], mut is_late: bool, known: &mut Known) {
-        for node in nodes {
+        for (at, node) in nodes.iter().enumerate() {
             if let Node::Fragment(_, lanes) = node {
                 lanes.iter().for_each(|lane| self.check_nodes(frame, lane, is_late, known));
             } else if let Node::Call { frame: callee, is_sent: false, .. } = node {
@@ -226,6 +259,10 @@ impl<'a> Builder<'a> {
                     self.note_call(LATE, *callee);
                 }
             } else if let Node::Heard(message) = node {
+                // The design has no call that ends after the response of its caller.
+                if matches!(nodes[..at].last(), Some(Node::Response(it)) if it.to != message.from) {
+                    self.note(LEFT_OUT, self.cite(message));
+                }
                 known.insert(*message);
             } else if let Node::Response(message) = node {
                 let [from, to] = [message.from, message.to].map(|at| self.graph.kind(at));

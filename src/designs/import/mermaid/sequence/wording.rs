@@ -152,6 +152,11 @@ pub fn outcome_of_response(text: &str) -> Option<Outcome> {
         return Some(Outcome::Success);
     } else if begins_with_status(text) {
         return status(text);
+    } else if let Some((result, _)) = text.split_once(" but ")
+        && outcome(result).map_or(is_receipt(result), |it| it == Outcome::Success)
+    {
+        // `Saved but mail failed` is a degraded success.
+        return Some(Outcome::Success);
     }
     let said = Vec::from_iter(outcomes(text));
     let gravest = said.iter().copied().max()??;

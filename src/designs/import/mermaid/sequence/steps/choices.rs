@@ -391,7 +391,13 @@ impl<'a> Builder<'a> {
                 if fragment.operator == Operator::Break && !exits(&handler) {
                     handler.push(Act::Return.into());
                 }
-                self.note(BY_FAILURE, format!("{} after {place}", quoted(&lane.branch.label)));
+                let label = quoted(&lane.branch.label);
+                let ending = match handler.last().filter(|_| raises(&handler)).map(|it| &it.act) {
+                    Some(Act::Fail) => " and then fails",
+                    Some(_) => " and then rejects",
+                    None => "",
+                };
+                self.note(BY_FAILURE, format!("{label} after {place}{ending}"));
                 // Callers can have a part of the branch too, but its timeout and its retries are not theirs.
                 let is_first = !self.decisions.contains_key(&lane.branch.id);
                 if is_first {

@@ -444,7 +444,10 @@ impl<'a> Builder<'a> {
         let status = response(lane.nodes).and_then(|it| wording::status(&it.text));
         let is_deferred =
             status == Some(Outcome::Success) && retrier.is_some() && !has_calls(lane.nodes);
-        let text = retry.as_ref().or(wording::asks_for_retry(label).then_some(label));
+        // A nack that names retries and a dead-letter queue gives up only after those.
+        let nack = response(lane.nodes).map(|it| &it.text).filter(|it| discards(it));
+        let nack = nack.filter(|it| wording::is_retry(it) && !has_word(it, "no not t without"));
+        let text = retry.as_ref().or(wording::asks_for_retry(label).then_some(label)).or(nack);
         text.filter(|_| is_own && !is_deferred)
     }
 

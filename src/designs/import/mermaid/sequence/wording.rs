@@ -19,7 +19,7 @@ pub enum Outcome {
     Outage,
 }
 
-const SUCCESSES: &str = "ok success successful successfully succeed succeeded valid found available accepted approved \
+const SUCCESSES: &str = "ok met satisfied success successful successfully succeed succeeded valid found available accepted approved \
                          confirmed granted acquired replay existing authorized authenticated allowed healthy hit miss cached fallback stale degraded queued ack acknowledge";
 const OUTAGES: &str = "timeout timedout timesout down unavailable unreachable unresponsive unhealthy outage offline crash dberror \
                        crashes crashed noresponse noreply noanswer notrespond notresponding notreachable nothealthy databaseerror \
@@ -76,7 +76,7 @@ fn outcomes(text: &str) -> impl Iterator<Item = Option<Outcome>> {
 /// Whether the timeout in a text is not the end of a call, but a setting, a field, or the limit of a session.
 fn is_timeout_data(text: &str) -> bool {
     let is_named = split(text).array_windows().any(|[first, second]| {
-        second == "timeout" && has_word(first, "set get default custom has visibility")
+        second == "timeout" && has_word(first, "set get default custom has visibility status state")
             || first == "timeout"
                 && has_word_prefix(second, "value setting config param set specifi")
     });

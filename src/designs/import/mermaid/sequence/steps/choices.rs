@@ -267,7 +267,17 @@ impl<'a> Builder<'a> {
         };
         let named =
             candidates.iter().copied().rev().filter(|at| likeness(at) > 0).max_by_key(likeness);
-        named.or(candidates.into_iter().find(|at| {
+        // A branch that retries, and then asks a service again in other words, is about the first request.
+        let again = self.callees(lane.nodes).next().filter(|it| {
+            lane.branch.retry.is_some() && it.operation.is_none() && !wording::undoes(it.text)
+        });
+        let is_like = |first: &Frame, again: &Frame| {
+            first.component == again.component && wording::likeness(again.text, first.text) > 0
+        };
+        let callee = |at: &usize| Some(&self.frames[steps[*at].own_calls().first()?.frame?]);
+        let is_repeated = |at: &usize| callee(at).zip(again).is_some_and(|(a, b)| is_like(a, b));
+        let repeated = candidates.iter().copied().find(is_repeated);
+        named.or(repeated).or(candidates.into_iter().find(|at| {
             // A store that the error branch also calls only records the outcome.
             let can_fail = |&Target { component, .. }: &Target| match self.graph.kind(component) {
                 Kind::Store => self.callees(lane.nodes).all(|it| it.component != component),

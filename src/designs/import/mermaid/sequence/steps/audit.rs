@@ -8,7 +8,7 @@ use std::ptr::from_ref;
 use kernel::action::Ppm;
 
 use super::{Branch, Builder, Fragment, Frame, Item, LOOKAHEAD, Message, Node, Operator, Outcome};
-use super::{Decision, located, messages, quoted};
+use super::{Decision, located, messages, quoted, response};
 use crate::graph::{Act, Step, Target};
 use crate::kind::Kind;
 use crate::mermaid::sequence::calls::{fork, is_detached, waiting};
@@ -19,6 +19,7 @@ const MAX_DEPTH: usize = 100;
 const OWN_LOAD: &str = "Nothing drawn starts these, so they run under a load of their own";
 const LEFT_OUT: &str = "The design does not send these messages as they are drawn";
 const SOLID: &str = "Solid arrows back to a caller that waits are taken for responses";
+const CALLED_BACK: &str = "Solid arrows back to a caller that waits are taken for calls";
 const ACKNOWLEDGED: &str = "These messages to a broker are taken for acknowledgements";
 const DISCARDED: &str = "These refusals drop the event, and publish no dead letter themselves";
 const UNASKED: &str = "These statuses reach a service that waits for none, and are taken for calls";
@@ -170,6 +171,13 @@ impl<'a> Builder<'a> {
             && self.graph.kind(frames[at].component).is_service()
         {
             self.note_call(UNASKED, at);
+        }
+        if let Some((caller, message)) = call
+            && frames[at].interrupted.is_some_and(|it| frames[caller].caller == Some(it))
+            && response(&frames[at].nodes).is_none()
+            && !wording::is_request(&message.text)
+        {
+            self.note_call(CALLED_BACK, at);
         }
         let is_event = |target: &Target| self.graph.kind(target.component) == Kind::Broker;
         if let Some(event) = frames[at].operation.filter(is_event) {

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use crate::common::seeds;
-use check::history::{Access, Call, NEVER, Operation, Outcome, Value};
+use check::history::{Call, NEVER, Operation, Outcome, Value};
 use check::session;
 use check::session::{GUARANTEES, Guarantee};
 use check::unique_writes::UniqueWrites;
@@ -244,16 +244,6 @@ fn a_profile_edit_that_vanishes_is_no_reading_of_own_writes() {
     let history = in_order([write(0, 1), write(0, 2), read(0, 1)]);
     assert_eq!(judge(Guarantee::ReadYourWrites, &history), Err(vec![1, 2]));
     assert_eq!(judge(Guarantee::MonotonicReads, &history), Ok(()));
-}
-
-#[test]
-fn two_keys_read_at_once_show_a_write_without_the_one_before_it() {
-    let both = Call::Transaction(vec![Access::Read("x".into()), Access::Read("y".into())]);
-    let y = Operation { key: "y".into(), ..write(0, 2) };
-    let seen = Value::List(vec![Value::Nil, 2u32.into()]);
-    let history = in_order([write(0, 1), y, answered(1, both, seen)]);
-    assert_eq!(judge(Guarantee::MonotonicWrites, &history).expect_err("x is missing"), [0, 1, 2]);
-    assert_eq!(judge(Guarantee::ReadYourWrites, &history), Ok(()));
 }
 
 #[test]

@@ -3,14 +3,14 @@
 //! Terry et al. define them by the writes that a server must have, and their order, when it serves
 //! a session's read. A read shows which writes its server has, so each guarantee amounts to a list
 //! of writes that a read must not miss. Each read is checked by its own result only: one value does
-//! not show what else the server lacks, unless the read covers several keys or a list.
+//! not show what else the server lacks, unless it is a list.
 //!
 //! [`check_history`] checks a complete history of registers or lists. The caller defines the
 //! version order of registers. [`SessionChecker`] checks a run incrementally, for lists only.
 
 mod incremental;
 
-use super::unique_writes::{Observation, UniqueWrites, WriteId};
+use super::unique_writes::UniqueWrites;
 
 pub use incremental::SessionChecker;
 
@@ -40,18 +40,16 @@ pub const GUARANTEES: [Guarantee; 4] = [
 pub fn check_history(
     guarantee: Guarantee,
     history: &UniqueWrites,
-    older: impl Fn(WriteId, WriteId) -> bool,
+    older: impl Fn(usize, usize) -> bool,
 ) -> Result<(), Vec<usize>> {
-    for (index, views) in history.shown.iter().enumerate() {
-        for shown in views {
-            for (write, mut blame) in required_writes(guarantee, history, index) {
-                if history.lacks(shown, write, &older)
-                    || is_out_of_order(history, shown, write, &blame)
-                {
-                    blame.insert(0, history.writes[write].operation);
-                    blame.push(index);
-                    return Err(blame);
-                }
+    for (read, shown) in history.shown.iter().enumerate() {
+        let position = |write: &usize| shown.iter().position(|other| other == write);
+        for (write, links) in required_writes(guarantee, history, read) {
+            // A list must also have it ahead of the write that depends on it.
+            let later = links.last().and_then(position);
+            let is_out_of_order = later.is_some() && position(&write) > later;
+            if is_out_of_order || history.lacks(read, write, &older) {
+                return Err([vec![write], links, vec![read]].concat());
             }
         }
     }
@@ -63,68 +61,25 @@ fn required_writes(
     guarantee: Guarantee,
     history: &UniqueWrites,
     read: usize,
-) -> Vec<(WriteId, Vec<usize>)> {
+) -> Vec<(usize, Vec<usize>)> {
+    let earlier = |operation: usize| {
+        let process = history.operations[operation].process;
+        (0..operation).filter(move |other| history.operations[*other].process == process)
+    };
+    let written = |operation| earlier(operation).filter(|write| history.is_acknowledged(*write));
+    let observed = |operation| {
+        earlier(operation).flat_map(|by| history.shown[by].iter().map(move |write| (*write, by)))
+    };
+
+    let shown = history.shown[read].iter().copied();
     match guarantee {
-        Guarantee::ReadYourWrites => {
-            own_writes(history, read).into_iter().map(|write| (write, Vec::new())).collect()
+        Guarantee::ReadYourWrites => written(read).map(|write| (write, Vec::new())).collect(),
+        Guarantee::MonotonicReads => observed(read).map(|(write, by)| (write, vec![by])).collect(),
+        Guarantee::MonotonicWrites => {
+            shown.flat_map(|later| written(later).map(move |write| (write, vec![later]))).collect()
         }
-        Guarantee::MonotonicReads => observed_writes(history, read),
-        Guarantee::MonotonicWrites => observed_writers(history, read)
-            .flat_map(|later| {
-                own_writes(history, later).into_iter().map(move |it| (it, vec![later]))
-            })
-            .collect(),
-        Guarantee::WritesFollowReads => observed_writers(history, read)
-            .flat_map(|later| {
-                observed_writes(history, later)
-                    .into_iter()
-                    .map(move |(write, by)| (write, [by, vec![later]].concat()))
-            })
+        Guarantee::WritesFollowReads => shown
+            .flat_map(|later| observed(later).map(move |(write, by)| (write, vec![by, later])))
             .collect(),
     }
-}
-
-/// Whether a list contains a write after one that it should precede.
-fn is_out_of_order(
-    history: &UniqueWrites,
-    shown: &Observation,
-    write: WriteId,
-    blame: &[usize],
-) -> bool {
-    let position = |id: &WriteId| shown.writes.iter().position(|it| it == id);
-    let later = blame.last().map_or(&[][..], |operation| &history.written[*operation]);
-    shown.whole
-        && later
-            .iter()
-            .any(|later| position(&write).zip(position(later)).is_some_and(|(a, b)| a > b))
-}
-
-/// The operations whose writes a read observes.
-fn observed_writers(history: &UniqueWrites, read: usize) -> impl Iterator<Item = usize> {
-    let writes = history.shown[read].iter().flat_map(|shown| &shown.writes);
-    writes.map(|write| history.writes[*write].operation)
-}
-
-/// The acknowledged writes of a session before one of its operations.
-fn own_writes(history: &UniqueWrites, operation: usize) -> Vec<WriteId> {
-    let writes =
-        earlier_operations(history, operation).flat_map(|earlier| &history.written[earlier]);
-    writes.copied().filter(|write| history.is_acknowledged(*write)).collect()
-}
-
-/// The writes that a session observed before one of its operations, each with the read that did.
-fn observed_writes(history: &UniqueWrites, operation: usize) -> Vec<(WriteId, Vec<usize>)> {
-    let reads = earlier_operations(history, operation);
-    reads
-        .flat_map(|read| {
-            let writes = history.shown[read].iter().flat_map(|shown| &shown.writes);
-            writes.map(move |write| (*write, vec![read]))
-        })
-        .collect()
-}
-
-/// The operations of a session that precede one of them.
-fn earlier_operations(history: &UniqueWrites, operation: usize) -> impl Iterator<Item = usize> {
-    let process = history.operations[operation].process;
-    (0..operation).filter(move |earlier| history.operations[*earlier].process == process)
 }

@@ -43,20 +43,21 @@ pub struct LinearizationSearch<'a, M: Model> {
     entries: Entries,
     /// The operations that were taken, in order.
     path: Vec<Choice<M>>,
-    state: M::State,
-    /// The taken operations that return after the frontier, in ascending order.
-    ahead: Vec<u32>,
-    /// The state before the last taken operation, if that operation's outcome is unknown.
-    before_unknown: Option<M::State>,
-    /// The visited configurations. Each is a dead end or on the current path.
-    tried: BTreeSet<Configuration<M>>,
+    current: Configuration<M::State>,
+    /// The visited configurations, each with its frontier. Each is a dead end or on the current path.
+    tried: BTreeSet<(u32, Configuration<M::State>)>,
     deepest: Deepest,
 }
 
-/// Everything that determines how a search can continue: the frontier (the first remaining return),
-/// the taken operations that return after it, the object's state, and
-/// [`LinearizationSearch::before_unknown`].
-type Configuration<M> = (u32, Vec<u32>, <M as Model>::State, Option<<M as Model>::State>);
+/// With the frontier (the first remaining return), everything that determines how a search can continue.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Configuration<S> {
+    /// The taken operations that return after the frontier, in ascending order.
+    ahead: Vec<u32>,
+    state: S,
+    /// The state before the last taken operation, if that operation's outcome is unknown.
+    before_unknown: Option<S>,
+}
 
 /// A step of the path, with the data for undoing it.
 struct Choice<M: Model> {
@@ -65,9 +66,7 @@ struct Choice<M: Model> {
     frontier: u32,
     /// The remaining alternatives to this step, the next one last.
     others: Vec<u32>,
-    state: M::State,
-    ahead: Vec<u32>,
-    before_unknown: Option<M::State>,
+    before: Configuration<M::State>,
 }
 
 /// The dead end that got furthest.
@@ -88,9 +87,7 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
             entries: Entries::of(&operations),
             operations,
             path: Vec::new(),
-            state,
-            ahead: Vec::new(),
-            before_unknown: None,
+            current: Configuration { ahead: Vec::new(), state, before_unknown: None },
             tried: BTreeSet::new(),
             deepest: Deepest::default(),
         }
@@ -158,7 +155,12 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
     fn leading(&self, candidates: &[u32]) -> Option<usize> {
         let leads = |index: usize, read: &Operation| {
             let operation = self.operation(candidates[index]);
-            self.model.leads(&self.state, operation, read, operation.returned < read.invoked)
+            self.model.leads(
+                &self.current.state,
+                operation,
+                read,
+                operation.returned < read.invoked,
+            )
         };
         let next = self.entries.left().take(READS_AHEAD).filter(|entry| !entry.returns);
         let reads = next.map(|entry| self.operation(entry.operation));
@@ -197,8 +199,9 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
     /// the same state without the preceding operation of unknown outcome.
     fn after(&self, id: u32) -> Option<M::State> {
         let operation = self.operation(id);
-        let state = self.model.step(&self.state, operation)?;
-        let without = self.before_unknown.as_ref().and_then(|it| self.model.step(it, operation));
+        let Configuration { state, before_unknown, .. } = &self.current;
+        let state = self.model.step(state, operation)?;
+        let without = before_unknown.as_ref().and_then(|it| self.model.step(it, operation));
         (without.as_ref() != Some(&state)).then_some(state)
     }
 
@@ -208,14 +211,14 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         let (observes, unknown) = (operation.is_read_only(), operation.returned == NEVER);
         self.entries.remove(id);
         let next = self.entries.frontier().unwrap_or(NEVER);
-        let mut ahead = self.ahead.clone();
+        let mut ahead = self.current.ahead.clone();
         if let Err(index) = ahead.binary_search(&id) {
             ahead.insert(index, id);
         }
         ahead.retain(|it| self.operation(*it).returned > next);
-        let before_unknown = unknown.then(|| self.state.clone());
+        let before_unknown = unknown.then(|| self.current.state.clone());
         // A read-only operation has no alternatives, so its configuration need not be cached.
-        let configuration = (next, ahead, state, before_unknown);
+        let configuration = (next, Configuration { ahead, state, before_unknown });
         if !observes && self.tried.contains(&configuration) {
             self.entries.restore(id);
             return false;
@@ -223,15 +226,8 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         if !observes {
             self.tried.insert(configuration.clone());
         }
-        let (_, ahead, state, before_unknown) = configuration;
-        self.path.push(Choice {
-            taken: id,
-            frontier,
-            others: std::mem::take(others),
-            state: std::mem::replace(&mut self.state, state),
-            ahead: std::mem::replace(&mut self.ahead, ahead),
-            before_unknown: std::mem::replace(&mut self.before_unknown, before_unknown),
-        });
+        let before = std::mem::replace(&mut self.current, configuration.1);
+        self.path.push(Choice { taken: id, frontier, others: std::mem::take(others), before });
         true
     }
 
@@ -239,9 +235,7 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
     fn undo(&mut self) -> Option<Choice<M>> {
         let mut choice = self.path.pop()?;
         self.entries.restore(choice.taken);
-        std::mem::swap(&mut self.state, &mut choice.state);
-        std::mem::swap(&mut self.ahead, &mut choice.ahead);
-        std::mem::swap(&mut self.before_unknown, &mut choice.before_unknown);
+        std::mem::swap(&mut self.current, &mut choice.before);
         self.deepest.shared = self.deepest.shared.min(self.path.len());
         Some(choice)
     }
@@ -301,13 +295,9 @@ impl Entries {
         entries
     }
 
-    fn from(&self, index: u32) -> impl Iterator<Item = &Entry> {
-        let at = |index: u32| self.all.get(index as usize);
-        std::iter::successors(at(index), move |entry| at(entry.after))
-    }
-
     fn left(&self) -> impl Iterator<Item = &Entry> {
-        self.from(0).skip(1)
+        let next = |entry: &Entry| self.all.get(entry.after as usize);
+        std::iter::successors(next(&self.all[0]), move |entry| next(entry))
     }
 
     /// The position of the first remaining return; `None` if all completed operations are taken.
@@ -334,8 +324,7 @@ impl Entries {
     }
 
     fn unlink(&mut self, index: u32) {
-        let Some(entry) = self.all.get(index as usize) else { return };
-        let (before, after) = (entry.before, entry.after);
+        let Some(&Entry { before, after, .. }) = self.all.get(index as usize) else { return };
         self.all[before as usize].after = after;
         if let Some(after) = self.all.get_mut(after as usize) {
             after.before = before;
@@ -343,8 +332,7 @@ impl Entries {
     }
 
     fn link(&mut self, index: u32) {
-        let Some(entry) = self.all.get(index as usize) else { return };
-        let (before, after) = (entry.before, entry.after);
+        let Some(&Entry { before, after, .. }) = self.all.get(index as usize) else { return };
         self.all[before as usize].after = index;
         if let Some(after) = self.all.get_mut(after as usize) {
             after.before = index;

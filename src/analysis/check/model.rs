@@ -10,10 +10,12 @@ use super::history::{Access, Call, Operation, Outcome, Value};
 /// The sequential specification of an object.
 pub trait Model {
     /// The state of the object.
-    type State: Clone + Ord + Debug;
+    type State: Clone + Default + Ord + Debug;
 
     /// The initial state.
-    fn initial(&self) -> Self::State;
+    fn initial(&self) -> Self::State {
+        Self::State::default()
+    }
 
     /// The state after an operation takes effect; `None` if the operation cannot have its outcome
     /// in this state. An operation with an unknown outcome is assumed to succeed: the checker
@@ -131,10 +133,6 @@ impl Model for Mutex {
     /// Whether it is held.
     type State = bool;
 
-    fn initial(&self) -> bool {
-        false
-    }
-
     fn step(&self, held: &bool, operation: &Operation) -> Option<bool> {
         match (&operation.call, &operation.outcome) {
             (Call::Acquire, Outcome::Done(_) | Outcome::Unknown) => (!held).then_some(true),
@@ -159,15 +157,8 @@ impl Model for Queue {
     /// The elements, beginning with the head.
     type State = Vec<Value>;
 
-    fn initial(&self) -> Vec<Value> {
-        Vec::new()
-    }
-
     fn step(&self, state: &Vec<Value>, operation: &Operation) -> Option<Vec<Value>> {
-        let (head, rest) = match state.split_first() {
-            Some((head, rest)) => (Some(head), rest),
-            None => (None, &[][..]),
-        };
+        let (head, rest) = (state.first(), state.get(1..).unwrap_or_default());
         match (&operation.call, &operation.outcome) {
             (Call::Enqueue(value), Outcome::Done(_) | Outcome::Unknown) => {
                 Some(state.iter().chain([value]).cloned().collect())
@@ -196,10 +187,6 @@ pub struct Set;
 impl Model for Set {
     /// In ascending order.
     type State = Vec<Value>;
-
-    fn initial(&self) -> Vec<Value> {
-        Vec::new()
-    }
 
     fn step(&self, state: &Vec<Value>, operation: &Operation) -> Option<Vec<Value>> {
         match (&operation.call, &operation.outcome) {
@@ -242,10 +229,6 @@ pub struct Registers {
 impl Model for Registers {
     /// The registers that were written, with their values, sorted by key.
     type State = Vec<(Value, Value)>;
-
-    fn initial(&self) -> Self::State {
-        Vec::new()
-    }
 
     fn step(&self, state: &Self::State, operation: &Operation) -> Option<Self::State> {
         let Call::Transaction(accesses) = &operation.call else { return None };

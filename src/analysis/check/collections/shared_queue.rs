@@ -103,10 +103,6 @@ impl fmt::Debug for Contents {
 impl Model for SharedQueue {
     type State = Contents;
 
-    fn initial(&self) -> Contents {
-        Contents::default()
-    }
-
     fn step(&self, state: &Contents, operation: &Operation) -> Option<Contents> {
         let rest = || Contents { last: state.last.clone(), length: state.length - 1 };
         match (&operation.call, &operation.outcome) {

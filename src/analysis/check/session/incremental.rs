@@ -176,14 +176,7 @@ impl KeyState {
             let write = &self.writes[*later];
             // Checking the previous write is enough: it is in the list, so it is checked in turn.
             if let Some(earlier) = write.previous.filter(|it| !shown.has_in_order(*it, *later)) {
-                let (value, Write { value: missing, invoked, .. }) =
-                    (write.value, self.writes[earlier]);
-                let reason = format!(
-                    "{shown} without {missing} ahead of {value}, though the session that wrote \
-                     {value} had written {missing} before"
-                );
-                let blame = vec![invoked, write.invoked, shown.read.invoked];
-                return Err(CheckFailure { why: reason, blame });
+                return Err(shown.misordered(earlier, *later, None));
             }
         }
         Ok(())
@@ -195,14 +188,7 @@ impl KeyState {
             let session = self.sessions.get(&write.client);
             let seen = session.map_or(&[][..], |session| &session.seen[..write.seen]);
             if let Some((earlier, by)) = seen.iter().find(|it| !shown.has_in_order(it.0, *later)) {
-                let (value, Write { value: missing, invoked, .. }) =
-                    (write.value, self.writes[*earlier]);
-                let reason = format!(
-                    "{shown} without {missing} ahead of {value}, though the session that wrote \
-                     {value} had seen {missing} before"
-                );
-                let blame = vec![invoked, *by, write.invoked, shown.read.invoked];
-                return Err(CheckFailure { why: reason, blame });
+                return Err(shown.misordered(*earlier, *later, Some(*by)));
             }
         }
         Ok(())
@@ -255,15 +241,25 @@ impl List<'_> {
     fn has_in_order(&self, earlier: usize, later: usize) -> bool {
         self.position(earlier).is_some_and(|position| Some(position) < self.position(later))
     }
+
+    /// The failure if it lacks a write ahead of a later one, whose session had written the first, or seen it in a read.
+    fn misordered(&self, earlier: usize, later: usize, seen_in: Option<RecordId>) -> CheckFailure {
+        let Write { value: missing, invoked: first, .. } = self.writes[earlier];
+        let Write { value, invoked, .. } = self.writes[later];
+        let verb = if seen_in.is_some() { "seen" } else { "written" };
+        let why = format!(
+            "{self} without {missing} ahead of {value}, though the session that wrote \
+             {value} had {verb} {missing} before"
+        );
+        let blame = [first].into_iter().chain(seen_in).chain([invoked, self.read.invoked]);
+        CheckFailure { why, blame: blame.collect() }
+    }
 }
 
 /// Formats it as `a read of t shows [1, 2]`. Of a long list, only the end is shown.
 impl std::fmt::Display for List<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match &self.read.call {
-            Call::Read(key) => write!(f, "a read of {key} shows ")?,
-            call => write!(f, "{call} shows ")?,
-        }
+        write!(f, "a read of {} shows ", self.read.call.key())?;
         let hidden = self.values.len().saturating_sub(SHOWN_VALUES);
         let shown =
             Vec::from_iter(self.values[hidden..].iter().map(ToString::to_string)).join(", ");

@@ -40,8 +40,7 @@ pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
     }
     for reads in groups.values_mut() {
         reads.sort_by_key(|(there, line)| (there.len(), *line));
-        for pair in reads.windows(2) {
-            let [(fewer, first), (more, second)] = pair else { continue };
+        for [(fewer, first), (more, second)] in reads.array_windows() {
             let missing = fewer.iter().find(|key| more.binary_search(key).is_err());
             let Some(missing) = missing else { continue };
             let Some(other) = more.iter().find(|key| fewer.binary_search(key).is_err()) else {

@@ -1,7 +1,7 @@
 //! Each rule refuses an edit that breaks it, and no cure offers such an edit for a generated design.
 
 use kernel::time::Duration;
-use language::edit::{self, Edit, Problem, Trouble};
+use language::edit::{self, Callee, Edit, Effect, OperationPath, Problem, Rewrite, Trouble};
 use language::keys;
 use pattern::statistics::Statistics;
 use proptest::prelude::*;
@@ -13,7 +13,7 @@ use super::site::Site;
 use super::survey::{NO_RUNS, Survey};
 use crate::model;
 use crate::tests::outcome::{run, scaled};
-use crate::text::tree::Tree;
+use crate::text::tree::{Kind, Tree};
 
 pub fn trouble(problem: Problem, block: &str, caller: Option<&str>) -> Trouble {
     Trouble {
@@ -25,8 +25,14 @@ pub fn trouble(problem: Problem, block: &str, caller: Option<&str>) -> Trouble {
     }
 }
 
-/// What the rules say about some edits, each as `subject | key | value`, for a cause at `api`.
-fn verdict(steps: &str, edits: &[&str]) -> Result<(), Rule> {
+/// The edit of a setting, written as `subject | key | value`.
+fn setting(edit: &&str) -> Edit {
+    let words: Vec<&str> = edit.split(" | ").collect();
+    Edit::of_setting(words.try_into().unwrap()).unwrap()
+}
+
+/// What the rules say about some edits, for a cause at `api`.
+fn verdict(steps: &str, edits: &[Edit]) -> Result<(), Rule> {
     let design = format!(
         "load users open 1/s\n  do api.go\nservice api replicas=2\n  on go:\n    {}\nstore a max-connections=20\nstore b\n\
          external bank\nbroker bus partitions=2\nservice mailer replicas=2\n  on bus.placed: work 1ms\nload others open 1/s\n  \
@@ -34,26 +40,22 @@ fn verdict(steps: &str, edits: &[&str]) -> Result<(), Rule> {
         steps.replace('\n', "\n    ")
     );
     let lines: Vec<&str> = design.lines().collect();
-    let decode = |edit: &&str| {
-        let words: Vec<&str> = edit.split('|').map(str::trim).chain([""]).collect();
-        Edit::try_from([0, 1, 2, 3].map(|index| words[index].to_string())).unwrap()
-    };
-    let edits: Vec<Edit> = edits.iter().map(decode).collect();
 
     let (tree, model) = model::read(&lines, &[]).expect("the design is valid");
     let (idle, trouble) = (Statistics::default(), trouble(Problem::HalfDone, "api", None));
     let survey = Survey::new(&tree, &model, None, &NO_RUNS, &idle);
     let site = Site::all(&survey, &trouble).next().expect("api is a block");
-    rules::check(&site, &edits, &edit::apply(&lines, &edits).expect("the edits fit"))
+    rules::check(&site, edits, &edit::apply(&lines, edits).expect("the edits fit"))
 }
 
 #[test]
 fn steps_keep_their_effects() {
-    let outbox = "service api on go: | outbox | a bus.placed";
-    let lock = "service api on go: | transaction | a";
-    let conditional = "service api on go: | conditional | a";
-    let call_first = "service api on go: | call_first | bank.charge";
-    for (steps, edit, expected) in [
+    let callee = |block: &str, name: &str| Callee { block: block.into(), operation: name.into() };
+    let outbox = &Rewrite::Outbox { store: "a".into(), event: callee("bus", "placed") };
+    let lock = &Rewrite::Transaction { stores: vec!["a".into()] };
+    let conditional = &Rewrite::Conditional { store: "a".into() };
+    let call_first = &Rewrite::CallFirst(callee("bank", "charge"));
+    for (steps, rewrite, expected) in [
         ("write a\npublish bus.placed", outbox, Ok(())),
         ("publish bus.placed\nwork 1ms\nwrite a", outbox, Ok(())),
         ("transaction: write a; publish bus.placed; work 1ms", outbox, Ok(())),
@@ -77,6 +79,8 @@ fn steps_keep_their_effects() {
         ("transaction: lock a; bank.charge; write a", call_first, Err(Rule::SameEffects)),
         ("transaction: lock a; fee = bank.charge; write a fee", call_first, Ok(())),
     ] {
+        let path = OperationPath::named(Kind::Service, "api", "go");
+        let edit = Edit::new(Effect::Rewrite(path, rewrite.clone()), String::new());
         assert_eq!(verdict(steps, &[edit]), expected, "{steps}");
     }
 }
@@ -107,7 +111,8 @@ fn settings_fit_together() {
         (&["service mailer | replicas | 3"], Err(Rule::WorkersHaveWork)),
         (&["service mailer | workers | 32"], Err(Rule::WorkersHaveWork)),
     ] {
-        assert_eq!(verdict("write a\npublish bus.placed", edits), expected, "{edits:?}");
+        let edits = Vec::from_iter(edits.iter().map(setting));
+        assert_eq!(verdict("write a\npublish bus.placed", &edits), expected, "{edits:?}");
     }
 }
 
@@ -125,7 +130,7 @@ fn no_retry_repeats_a_fact_step() {
         ("repeat 2: read a\nfact seen", Ok(())),
         ("read a\nrepeat 2: fact seen", Ok(())),
     ] {
-        assert_eq!(verdict(steps, &retry), expected, "{steps}");
+        assert_eq!(verdict(steps, &retry.each_ref().map(setting)), expected, "{steps}");
     }
 }
 
@@ -257,7 +262,10 @@ proptest! {
         for edits in offers {
             let edited = edit::apply(&lines, &edits).expect("an offered edit fits");
             let new = Sizing::of(&Vec::from_iter(edited.iter().map(String::as_str)));
-            let change = Vec::from_iter(edits.iter().cloned().map(<[String; 4]>::from));
+            let change = Vec::from_iter(edits.iter().map(|edit| {
+                let (key, value) = edit.key_and_value();
+                [edit.subject(), key.into(), value, edit.text.clone()]
+            }));
 
             let counted = change.iter().filter(|[_, key, ..]| key != "idempotent" && key != "backoff");
             let mut subjects = Vec::from_iter(counted.map(|[subject, ..]| subject));

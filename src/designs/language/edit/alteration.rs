@@ -7,7 +7,7 @@ use super::steps::{self, in_each_step};
 use crate::text::tree::{Act, Block, Expression, Request, Row, Source, Step};
 
 /// What the operations of a block do differently in an experiment.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Alteration {
     /// Of the requests to this block in a loop, in a row or side by side, only the first is made, and to one node.
     SingleCall(String),

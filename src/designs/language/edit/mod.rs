@@ -1,14 +1,13 @@
 //! The edits of repairs: a setting gets another value, or the steps of an operation are rewritten.
 //!
-//! Code decides by the [`Effect`] of an [`Edit`]. Its words are for reports and web workers, and only `encoding` writes and
-//! parses them.
+//! Code decides by the [`Effect`] of an [`Edit`]. Its words are for reports, and only `wording` writes them.
 
 mod adviser;
 mod alteration;
 mod apply;
-mod encoding;
 mod locks;
 mod steps;
+mod wording;
 
 #[cfg(test)]
 mod tests;
@@ -28,7 +27,6 @@ use crate::text::tree::{Block, Call, Kind, Operation, Tree};
 
 /// A change of one setting or of some steps. It names what it changes, so that edits can be combined in any order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "[String; 4]", into = "[String; 4]")]
 pub struct Edit {
     pub effect: Effect,
     /// What readers see after the subject: `bulkhead=24`, or some words about the steps.
@@ -36,7 +34,7 @@ pub struct Edit {
 }
 
 /// What an edit does to a design.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Effect {
     Set(Target, Setting),
     Rewrite(OperationPath, Rewrite),
@@ -54,7 +52,7 @@ pub enum Effect {
 }
 
 /// What has settings.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Target {
     Edge { from: String, to: String },
     Block(Kind, String),
@@ -62,14 +60,14 @@ pub enum Target {
 }
 
 /// A key with its new value, as it would be written. An empty value restores the default, and `on` sets a flag.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Setting {
     pub key: String,
     pub value: String,
 }
 
 /// Where an operation is declared.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OperationPath {
     kind: Kind,
     pub block: String,
@@ -80,14 +78,14 @@ pub struct OperationPath {
 }
 
 /// An operation that a step calls, or an event that it publishes.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Callee {
     pub block: String,
     pub operation: String,
 }
 
 /// A change to the steps of an operation.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Rewrite {
     Transaction {
         stores: Vec<String>,
@@ -121,9 +119,14 @@ pub enum Rewrite {
     /// Also adds a cron job, which completes the requests that are unfinished this long after their write.
     Sweeper {
         store: String,
+        #[serde(with = "DurationDef")]
         age: Duration,
     },
 }
+
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Duration")]
+struct DurationDef(u64);
 
 impl Edit {
     pub fn new(effect: Effect, text: String) -> Edit {

@@ -1,11 +1,25 @@
 //! What the rewrites make of steps, and where they leave them alone.
 
-use super::{Alteration, Callee, Edit, Effect, OperationPath, Rewrite, Setting, Target, apply};
+use super::{Alteration, Callee, Edit, Effect, OperationPath, Rewrite, apply};
 use crate::text::tree::Kind;
 
 /// The steps of `service s on op` after a rewrite, in a design with two stores, a cache, a broker and a dependency.
 fn rewritten(steps: &str, key: &str, value: &str) -> Option<String> {
-    edited(steps, ["service s on op:", key, value, ""].map(String::from).try_into().unwrap())
+    let call = |block: &str, name: &str| Callee { block: block.into(), operation: name.into() };
+    let rewrites = [
+        Rewrite::Transaction { stores: vec!["a".into()] },
+        Rewrite::Transaction { stores: vec!["a".into(), "b".into()] },
+        Rewrite::Atomic { store: "a".into() },
+        Rewrite::Conditional { store: "a".into() },
+        Rewrite::Outbox { store: "a".into(), event: call("e", "done") },
+        Rewrite::Invalidate { store: "a".into(), cache: "c".into() },
+        Rewrite::CallFirst(call("x", "pay")),
+        Rewrite::LockOrder,
+        Rewrite::Shallow,
+    ];
+    let rewrite = rewrites.into_iter().find(|rewrite| rewrite.words() == (key, value.into()));
+    let path = OperationPath::named(Kind::Service, "s", "op");
+    edited(steps, Edit::new(Effect::Rewrite(path, rewrite.unwrap()), String::new()))
 }
 
 fn edited(steps: &str, edit: Edit) -> Option<String> {
@@ -94,52 +108,6 @@ fn rewrites_that_would_change_what_an_operation_decides_do_not_apply() {
     }
 }
 
-#[track_caller]
-fn assert_survives_printing(effect: Effect) {
-    let edit = Edit::new(effect, "its text".into());
-    assert_eq!(Edit::try_from(<[String; 4]>::from(edit.clone())), Ok(edit));
-}
-
-#[test]
-fn edits_survive_their_encoding_with_keywords_as_names() {
-    for word in ["edge", "on", "do", "service"] {
-        let name = || word.to_string();
-        let path = OperationPath::named(Kind::Service, word, word);
-        let setting = Setting { key: "limit".into(), value: "2".into() };
-        for target in [
-            Target::Edge { from: name(), to: "b".into() },
-            Target::Block(Kind::Store, name()),
-            Target::Operation(path.clone()),
-            Target::Operation(OperationPath { broker: Some("b".into()), ..path.clone() }),
-            Target::Operation(OperationPath::named(Kind::Cron, word, "")),
-        ] {
-            assert_survives_printing(Effect::Set(target, setting.clone()));
-        }
-        assert_survives_printing(Effect::Traffic { load: name(), percent: 150 });
-
-        let call = |operation: &str| Callee { block: name(), operation: operation.into() };
-        for rewrite in [
-            Rewrite::Transaction { stores: vec![name(), "b".into()] },
-            Rewrite::Conditional { store: name() },
-            Rewrite::Atomic { store: name() },
-            Rewrite::Outbox { store: name(), event: call("b") },
-            Rewrite::Invalidate { store: name(), cache: "b".into() },
-            Rewrite::Primary { store: name() },
-            Rewrite::CallFirst(call("b")),
-            Rewrite::LockOrder,
-            Rewrite::Shallow,
-        ] {
-            assert_survives_printing(Effect::Rewrite(path.clone(), rewrite));
-        }
-    }
-}
-
-#[test]
-fn the_traffic_of_a_balancer_is_a_setting() {
-    let setting = Setting { key: "traffic".into(), value: "shared".into() };
-    assert_survives_printing(Effect::Set(Target::Block(Kind::Balancer, "lb".into()), setting));
-}
-
 #[test]
 fn an_alteration_takes_away_one_thing_and_leaves_the_rest() {
     for (steps, alteration, expected) in [
@@ -164,7 +132,6 @@ fn an_alteration_takes_away_one_thing_and_leaves_the_rest() {
         ("write a", Alteration::NoLocks, None),
     ] {
         let effect = Effect::Alter { kind: Kind::Service, block: "s".into(), alteration };
-        assert_survives_printing(effect.clone());
         let altered = edited(steps, Edit::new(effect, String::new()));
         assert_eq!(altered.as_deref(), expected, "{steps}");
     }

@@ -75,7 +75,7 @@ pub struct Distance {
 }
 
 /// The keyword of a block.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Kind {
     Load,
     /// A load of scheduled jobs.

@@ -3,6 +3,7 @@
 mod review;
 
 use kernel::ids::Seed;
+use language::edit::Edit;
 use scenario::{Scenario, stories};
 use search::random::{self, RandomSearch};
 use search::shard::Shard;
@@ -137,7 +138,7 @@ fn a_change_that_stops_useful_work_is_no_repair() {
 fn a_new_replica_is_spared_by_a_crash_but_not_by_a_fault_of_its_block() {
     let lines = "load users open 20/s\n  do api.get\nservice api\n  on get: work 5ms\n\
                  at 1s input api latency 20ms\nat 2s crash api\nat 2s note api It is gone\nuntil 5s";
-    let edit = ["service api", "replicas", "2", ""].map(String::from).try_into().unwrap();
+    let edit = Edit::of_setting(["service api", "replicas", "2"]).unwrap();
     let text = crate::restate::restate(&design(lines), &[edit]).expect("it fits").to_text();
     let end =
         "at 1s input api latency 20ms\nat 2s crash api0\nat 2s note api0 It is gone\nuntil 5s\n";
@@ -166,8 +167,7 @@ fn faults_follow_their_groups_whatever_a_block_is_called() {
                 );
                 design(&lines.replace('@', name))
             };
-            let words = [&format!("service {name}"), "replicas", "2", ""].map(String::from);
-            let edit = words.try_into().unwrap();
+            let edit = Edit::of_setting([&format!("service {name}"), "replicas", "2"]).unwrap();
             assert_eq!(super::restate(&with(1, before), &[edit]), Ok(with(2, after)));
         }
     }

@@ -34,10 +34,7 @@ fn check(cases: Vec<Case>, lines: &str, edits: &[[&str; 3]]) -> Result<Checked, 
     let job = Job::Check(cases);
     let scenario = design(lines);
     let goal = goals(&scenario, Some(lines.matches("promise ").count())).unwrap().remove(0);
-    let edit = |words: &[&str; 3]| {
-        let [subject, key, value] = words.map(String::from);
-        Edit::try_from([subject, key, value, String::new()]).unwrap()
-    };
+    let edit = |words: &[&str; 3]| Edit::of_setting(*words).unwrap();
     let order = Order { job, edits: edits.iter().map(edit).collect(), goal, limit: 1_000_000 };
     let finding = worker::perform(&order, &scenario).finding?;
     let Finding::Checked(checked) = finding else { panic!("{finding:?}") };

@@ -29,7 +29,6 @@ pub struct Toolkit {
     pub flows: fn(statements: &[&str]) -> Vec<Flow>,
     /// What one request does, with its controls and offers.
     pub editable_flow: fn(statements: &[&str], request: &RequestId) -> Option<Flow>,
-    pub editable_flows: fn(statements: &[&str]) -> Vec<Flow>,
     pub block_controls: fn(statements: &[&str], block: &str) -> Vec<Control>,
     pub edit: fn(statements: &[&str], edit: &FlowEdit) -> Changed,
     /// The keys that the statements give, each with what has it.
@@ -51,7 +50,6 @@ impl Toolkit {
             },
             flows: editor::flow::flows,
             editable_flow: editor::flow::editable_flow,
-            editable_flows: editor::flow::editable_flows,
             block_controls: editor::flow::block_controls,
             edit: editor::flow::edit,
             written: |lines| edit::written(&text::parse(lines, &[]).0),

@@ -35,19 +35,10 @@ pub fn flows(lines: &[&str]) -> Vec<Flow> {
 /// The flow of one request, with everything that can be changed in it.
 pub fn editable_flow(lines: &[&str], request: &RequestId) -> Option<Flow> {
     let tree = &read(lines).ok()?;
-    Some(with_controls(tree, reading::flow(tree, request)?))
-}
-
-/// The [`editable_flow`] of each request, from one reading of the text.
-pub fn editable_flows(lines: &[&str]) -> Vec<Flow> {
-    let Ok(tree) = &read(lines) else { return Vec::new() };
-    reading::flows(tree).into_iter().map(|flow| with_controls(tree, flow)).collect()
-}
-
-fn with_controls(tree: &Tree, mut flow: Flow) -> Flow {
+    let mut flow = reading::flow(tree, request)?;
     controls::complete(tree, &mut flow);
     obligations::offer(tree, &mut flow);
-    flow
+    Some(flow)
 }
 
 /// The regions, the hit rate and the rate limit of a block, as far as it has them.

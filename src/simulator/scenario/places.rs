@@ -37,25 +37,13 @@ pub struct Place {
     pub centre: Option<[u16; 2]>,
 }
 
-/// What has a node, and can be dragged in the diagram of a design.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
-    Replica,
-    Card,
-    Zone,
-    Region,
-}
-
-impl Part {
-    const ALL: [Part; 4] = [Part::Replica, Part::Card, Part::Zone, Part::Region];
-
-    fn word(self) -> &'static str {
-        match self {
-            Part::Replica => "replica",
-            Part::Card => "card",
-            Part::Zone => "zone",
-            Part::Region => "region",
-        }
+pattern::macros::choices! {
+    /// What has a node, and can be dragged in the diagram of a design.
+    pub enum Part {
+        Replica = "replica";
+        Card = "card";
+        Zone = "zone";
+        Region = "region";
     }
 }
 
@@ -96,7 +84,7 @@ impl Stored {
         let fact = match (line.starts_with(PLACE), subject) {
             (true, [name, centre]) => place(None, name.text, centre.text)?,
             (true, [word, name, centre]) => {
-                let part = Part::ALL.into_iter().find(|part| part.word() == word.text)?;
+                let part = *Part::ALL.iter().find(|part| part.word() == word.text)?;
                 place(Some(part), name.text, centre.text)?
             }
             (false, [number]) => Fact::MainSide(number.text.parse::<usize>().ok()?.checked_sub(1)?),

@@ -42,32 +42,17 @@ pub struct SeedProperty {
     pub standing: FinalStatus,
 }
 
-/// Whether a property holds at the end of a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FinalStatus {
-    /// Nothing is wrong with it.
-    Holds,
-    /// It is a liveness property that is unmet, but its deadline has not passed.
-    Pending,
-    /// It is a liveness property that has missed its deadline.
-    Stuck,
-    /// It was violated.
-    Violated,
-}
-
-impl FinalStatus {
-    /// All of them, in the order in which [`Tally`] counts them.
-    pub const ALL: [FinalStatus; 4] =
-        [FinalStatus::Holds, FinalStatus::Pending, FinalStatus::Stuck, FinalStatus::Violated];
-
-    /// Its name.
-    pub fn word(self) -> &'static str {
-        match self {
-            FinalStatus::Holds => "holds",
-            FinalStatus::Pending => "pending",
-            FinalStatus::Stuck => "stuck",
-            FinalStatus::Violated => "violated",
-        }
+pattern::macros::choices! {
+    /// Whether a property holds at the end of a run.
+    pub enum FinalStatus {
+        /// Nothing is wrong with it.
+        Holds = "holds";
+        /// It is a liveness property that is unmet, but its deadline has not passed.
+        Pending = "pending";
+        /// It is a liveness property that has missed its deadline.
+        Stuck = "stuck";
+        /// It was violated.
+        Violated = "violated";
     }
 }
 

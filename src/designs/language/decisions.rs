@@ -19,11 +19,12 @@ pub struct FindingId {
     pub facts: Vec<String>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DecisionKind {
-    Accept,
-    /// A note, which leaves its finding open.
-    Comment,
+pattern::macros::choices! {
+    pub enum DecisionKind {
+        Accept = "accept";
+        /// A note, which leaves its finding open.
+        Comment = "comment";
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,15 +40,6 @@ pub enum DecisionEdit {
     Add(Decision),
     /// Takes the ids of each out of the lines with its kind and text.
     Withdraw(Vec<Decision>),
-}
-
-impl DecisionKind {
-    pub fn keyword(self) -> &'static str {
-        match self {
-            DecisionKind::Accept => "accept",
-            DecisionKind::Comment => "comment",
-        }
-    }
 }
 
 impl fmt::Display for FindingId {
@@ -67,7 +59,7 @@ impl fmt::Display for Decision {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         // Doubled quotation marks stay paired, which the search for a line's comment relies on.
         let text = self.text.replace('"', "\"\"");
-        write!(f, "{} {} \"{text}\"", self.kind.keyword(), spell(&self.ids))
+        write!(f, "{} {} \"{text}\"", self.kind.word(), spell(&self.ids))
     }
 }
 

@@ -59,11 +59,7 @@ impl ActiveFaults {
                 add(&mut self.down, nodes);
             }
             Action::Restart(nodes) => self.down.retain(|node| !nodes.contains(node)),
-            Action::Pause(nodes) => {
-                let up: Vec<NodeId> =
-                    nodes.iter().copied().filter(|node| !self.down.contains(node)).collect();
-                add(&mut self.paused, &up);
-            }
+            Action::Pause(nodes) => add(&mut self.paused, &up(nodes, &self.down)),
             Action::Resume(nodes) => self.paused.retain(|node| !nodes.contains(node)),
             Action::Partition(_) => self.partitioned = true,
             Action::Cut(links) => add(&mut self.cut, links),
@@ -81,11 +77,7 @@ impl ActiveFaults {
                 }
             }
             Action::Slow(nodes, Duration::ZERO) => self.slow.retain(|node| !nodes.contains(node)),
-            Action::Slow(nodes, _) => {
-                let up: Vec<NodeId> =
-                    nodes.iter().copied().filter(|node| !self.down.contains(node)).collect();
-                add(&mut self.slow, &up);
-            }
+            Action::Slow(nodes, _) => add(&mut self.slow, &up(nodes, &self.down)),
             Action::Clock(node, CLOCK_RESET) => self.clocks.retain(|other| other != node),
             Action::Clock(node, _) => add(&mut self.clocks, &[*node]),
             Action::Clog(nodes) | Action::Swizzle(nodes, _) => add(&mut self.clogged, nodes),
@@ -127,6 +119,10 @@ impl ActiveFaults {
         repairs.extend(self.clocks.into_iter().map(|node| Action::Clock(node, CLOCK_RESET)));
         repairs
     }
+}
+
+fn up(nodes: &[NodeId], down: &[NodeId]) -> Vec<NodeId> {
+    nodes.iter().copied().filter(|node| !down.contains(node)).collect()
 }
 
 fn add<T: PartialEq + Copy>(list: &mut Vec<T>, more: &[T]) {

@@ -76,10 +76,10 @@ fn repairs(
         let search = || {
             let mut search = Search::new(scenario, options)?;
             if wanted.is_none() && records >= REPAIR_RECORDS {
-                search.pause_at_advice(true);
+                search.pauses_at_advice = true;
             } else {
                 // The review of the same design saves runs.
-                search.pause_at_first(true);
+                search.pauses_at_first = true;
                 search = search.with_review(&reviewed.table);
             }
             fix::watch(search, environment, &mut |_| {})

@@ -140,7 +140,7 @@ pub fn fix(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let (mut search, fault) = begin(args, &name, &scenario, &environment)?;
     let rank = args.repair.unwrap_or(1) as usize;
     let is_whole = args.all || !is_text || rank > 1;
-    search.pause_at_first(!is_whole);
+    search.pauses_at_first = !is_whole;
 
     let text_out: &mut dyn Write = if prints { cx.err } else { cx.out };
     if let Some((id, fault)) = args.finding.as_ref().zip(fault).filter(|_| is_text) {

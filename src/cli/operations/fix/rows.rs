@@ -109,7 +109,7 @@ pub fn of(report: &Report) -> Vec<Row<'_>> {
         runs: repair.runs,
         undecided: repair.undecided,
         warning: repair.warning(),
-        price: repair.resources(),
+        price: repair.resources.clone(),
         range: repair.range(),
         limits: repair.limits(),
         other_faults: repair.other_faults_tried(),

@@ -57,7 +57,8 @@ pub struct Repair {
     pub real_settings: Vec<String>,
     promise: String,
     added_latency: Option<String>,
-    resources: Vec<String>,
+    /// The replicas, workers, connections and shards that it adds, a phrase each.
+    pub resources: Vec<String>,
     warnings: Vec<String>,
     pub(super) range: Range,
     side_effects: SideEffects,
@@ -126,7 +127,7 @@ impl Repair {
 
     /// What it costs on a day without faults: `+2 ms a request from buyers, 1 more replica`.
     pub fn cost(&self) -> Option<String> {
-        let all: Vec<String> = self.added_latency.iter().cloned().chain(self.resources()).collect();
+        let all: Vec<String> = self.added_latency.iter().chain(&self.resources).cloned().collect();
         (!all.is_empty()).then(|| all.join(", "))
     }
 
@@ -138,11 +139,6 @@ impl Repair {
     /// Its edits, in a line for each block, edge or operation.
     pub fn lines(&self) -> Vec<String> {
         lines(&self.edits)
-    }
-
-    /// The replicas, workers, connections and shards that it adds, a phrase each.
-    pub fn resources(&self) -> Vec<String> {
-        self.resources.clone()
     }
 
     /// What it makes worse: without the faults, with them, or under others.

@@ -75,8 +75,10 @@ pub struct Search {
     /// The trials of this round that are not handed out yet. The id of each is the index of its outcome.
     trials: VecDeque<Trial<Order>>,
     outcomes: Vec<Option<Outcome>>,
-    pauses_at_first: bool,
-    pauses_at_advice: bool,
+    /// Whether it is done once it has a repair, whose range is then still unknown. It can be resumed.
+    pub pauses_at_first: bool,
+    /// Whether it is done once it has the cure in words, before it has tried any edit. It can be resumed.
+    pub pauses_at_advice: bool,
     /// The records of a run, as far as known.
     run_cost: u64,
     /// What its complete rounds have found.
@@ -165,16 +167,6 @@ impl Search {
     /// Takes over the runs of a review of the same design. Any other review is ignored.
     pub fn with_review(self, review: &Table) -> Search {
         Search { reviews: [adopt(review, &self.original), None], ..self }
-    }
-
-    /// Sets whether it is done once it has a repair, whose range is then still unknown. It can be resumed.
-    pub fn pause_at_first(&mut self, pauses: bool) {
-        self.pauses_at_first = pauses;
-    }
-
-    /// Sets whether it is done once it has the cure in words, before it has tried any edit. It can be resumed.
-    pub fn pause_at_advice(&mut self, pauses: bool) {
-        self.pauses_at_advice = pauses;
     }
 
     /// Whether no trial of the next round is handed out yet. The report only changes when a round ends.

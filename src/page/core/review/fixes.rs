@@ -28,7 +28,7 @@ impl Fixes {
     pub fn new(run: &Scenario, property: usize, table: &Table) -> Fixes {
         let search = Search::new(run, Options { property: Some(property), ..Options::default() });
         let work = search.ok().map(|mut search| {
-            search.pause_at_first(true);
+            search.pauses_at_first = true;
             search.with_review(table)
         });
         let mut crew = Crew::default();

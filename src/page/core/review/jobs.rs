@@ -26,7 +26,7 @@ impl Model {
         let Some(study) = &mut self.review.study else { return };
         for (index, fixes) in study.fixes.iter_mut().enumerate() {
             let is_advised = !is_read && index >= FIXED_FOR_SHARING;
-            fixes.work.iter_mut().for_each(|work| work.pause_at_advice(is_advised));
+            fixes.work.iter_mut().for_each(|work| work.pauses_at_advice = is_advised);
         }
         if !self.review.why.is_settled() || self.decision.crew().is_running() {
             return;

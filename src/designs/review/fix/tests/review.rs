@@ -86,7 +86,7 @@ fn the_first_finding_of_each_start_has_a_repair() {
         let (run, _) = table.example(&first.cell).expect("it has a run");
         let options = Options { runs: 5, property: Some(first.property), ..Options::default() };
         let mut search = Search::new(&run, options).expect("a design").with_review(table);
-        search.pause_at_first(true);
+        search.pauses_at_first = true;
         let report = finish(search, false).report;
         println!("{}: {:?}", first.title, changes(&report));
         assert!(!report.repairs.is_empty(), "{}: {:?}\n{text}", first.title, report.unhelpful);
@@ -167,7 +167,7 @@ fn more_workers_have_a_price_and_a_limit() {
                       promise p99 of users < 200ms\nuntil 4s");
     let workers = report.repairs.iter().find(|repair| repair.lines() == ["service api workers=4"]);
     let workers = workers.unwrap_or_else(|| panic!("{:?}", changes(&report)));
-    assert_eq!(workers.resources(), ["4 workers instead of 2 for each node of api"]);
+    assert_eq!(workers.resources, ["4 workers instead of 2 for each node of api"]);
     assert_eq!(workers.limits()[0], "“The p99 of users < 200ms” breaks with 1.5 times the load");
 }
 
@@ -211,7 +211,7 @@ const LONE_STORE: &str = "load users open 10/s\n  do write db\nstore db like=pos
 fn fix_finding(design: &scenario::Scenario, table: &Table, cell: Cell) -> Report {
     let reviewed = Reviewed { design: design.clone(), options: faults::Options::default(), cell };
     let mut search = Search::for_finding(reviewed, table.clone(), QUICK).expect("it has a run");
-    search.pause_at_first(true);
+    search.pauses_at_first = true;
     finish(search, false).report
 }
 
@@ -349,7 +349,7 @@ fn a_finished_review_saves_runs_and_a_paused_search_resumes() {
         let mut search =
             Search::new(&scenario, QUICK).unwrap().with_review(&review(&design(lines)));
         for pauses in [true, false] {
-            search.pause_at_first(pauses);
+            search.pauses_at_first = pauses;
             search = finish(search, false);
             assert_eq!(search.report.repairs[0].is_final, !pauses);
         }

@@ -14,7 +14,7 @@ use run::exploration::Budget;
 #[derive(Clone)]
 pub struct AnyConfiguration {
     pub(crate) machines: Box<[Arc<dyn AnyMachine>]>,
-    /// Sorted by [`flight_order`].
+    /// Sorted, with equal messages on the same link next to each other, in the order of their sending.
     pub(crate) flights: Vec<AnyFlight>,
     pub(crate) left: Budget,
     pub(crate) memory: Arc<dyn AnyMemory>,
@@ -51,11 +51,6 @@ pub(crate) fn typed<T: Any>(part: &dyn Any) -> &T {
     part.downcast_ref().expect("a configuration of this cluster")
 }
 
-/// Puts equal messages on the same link next to each other, in the order of their sending.
-fn flight_order(id: MessageId, print: u64) -> (NodeId, NodeId, u64, u32, u8) {
-    (id.to, id.from, print, id.nth, id.copy)
-}
-
 impl AnyConfiguration {
     /// A node, with the types of the cluster's pattern.
     pub fn machine<P: Pattern>(&self, id: NodeId) -> &Machine<P> {
@@ -68,7 +63,8 @@ impl AnyConfiguration {
     }
 
     pub(crate) fn launch(&mut self, flight: AnyFlight) {
-        let order = |flight: &AnyFlight| flight_order(flight.id, flight.print);
+        let order =
+            |&AnyFlight { id, print, .. }: &AnyFlight| (id.to, id.from, print, id.nth, id.copy);
         let before = self.flights.partition_point(|other| order(other) < order(&flight));
         self.flights.insert(before, flight);
     }

@@ -14,7 +14,6 @@ use super::{Note, Scenario, VERSION, places, requirements, sides, versions};
 use kernel::action::{LinkChange, LinkSettings, Timed};
 use kernel::ids::Names;
 use kernel::order::by_key;
-use run::entry::Setup;
 use run::syntax;
 
 impl fmt::Display for Scenario {
@@ -40,23 +39,6 @@ impl fmt::Display for Scenario {
 }
 
 impl Scenario {
-    /// The safeguards, parameters and network settings that differ from the defaults, as in the text.
-    pub fn settings(&self) -> Vec<String> {
-        let Setup { without, params, network, .. } = &self.setup;
-        // A parameter can share its name with a safeguard, and “without cap” would contradict “cap=1s”.
-        let without = without.iter().map(|id| match params.iter().any(|(key, _)| key == id) {
-            true => format!("{id} safeguard off"),
-            false => format!("without {id}"),
-        });
-        let params = params.iter().map(|(key, value)| match format!("{key}={value}") {
-            off if self.switches_off(&off) => "no automatic requests".into(),
-            setting => setting,
-        });
-        let network = changed(network, &versions::network(self.pattern, VERSION));
-        let network = syntax::write_change(&network);
-        without.chain(params).chain(network.split_whitespace().map(str::to_string)).collect()
-    }
-
     /// Whether a setting such as `every=0ms` switches the automatic workload off.
     pub fn switches_off(&self, setting: &str) -> bool {
         setting == self.pattern.info.workload && setting.ends_with("=0ms")

@@ -15,7 +15,6 @@ fn only_scenarios_with_a_language_are_written_in_version_3() {
     let shop = Scenario::new(&SHOP);
     assert_eq!(shop.to_text(), "faultline 3\npattern shop\nservice usual\nseed 0\nuntil 10s\n");
     assert_ne!(shop.setup.network, LinkSettings::default());
-    assert!(shop.settings().is_empty());
     assert_eq!(read("faultline 3\npattern shop"), shop);
     assert!(
         read(&format!("{echo}branch B from 0s\npattern shop")).to_text().starts_with("faultline 3")
@@ -43,7 +42,10 @@ fn a_branch_with_another_pattern_inherits_only_the_network_that_was_stated() {
         let text = format!(
             "faultline {version}\npattern {trunk}\nnetwork loss=1%\nbranch B from 0s\npattern {branch}"
         );
-        assert_eq!(read(&text).branches[0].scenario.settings(), settings, "{text}");
+        let branch = read(&text).branches.remove(0).scenario;
+        let implied = crate::versions::network(branch.pattern, crate::VERSION);
+        let change = crate::print::changed(&branch.setup.network, &implied);
+        assert_eq!(run::syntax::write_change(&change), settings.join(" "), "{text}");
     }
 }
 

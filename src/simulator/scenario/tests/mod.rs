@@ -61,24 +61,6 @@ until 10s
 ";
 
 #[test]
-fn the_settings_are_those_that_differ_from_the_defaults() {
-    let expected = [
-        "without fences",
-        "without memory",
-        "nodes=4",
-        "timeout=100..200ms",
-        "mode=slow",
-        "latency=5..10ms",
-        "loss=0.5%",
-    ];
-    assert_eq!(read(FULL).settings(), expected);
-    let mut namesake = read(FULL);
-    namesake.setup.params[0].0 = "fences";
-    assert_eq!(namesake.settings()[..2], ["fences safeguard off", "without memory"]);
-    assert!(read("faultline 1\npattern echo\nseed 1\nuntil 2s\n").settings().is_empty());
-}
-
-#[test]
 fn canonical_text_reads_back_to_the_letter() {
     assert_eq!(read(FULL).to_text(), FULL);
     assert_eq!(read(FAULTS).to_text(), FAULTS);

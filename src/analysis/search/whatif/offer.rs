@@ -5,11 +5,12 @@
 use std::cmp::Reverse;
 
 use kernel::prose;
-use kernel::time::Duration;
+use kernel::time::{Duration, Time};
 use observer::harms::{Gravity, Metric, Reading};
 use serde::{Deserialize, Serialize};
 
 use super::difference::{self, Difference};
+use super::repeats::looks;
 use super::{ChangeKind, Counts, Repeats, Trial};
 
 /// A longer sentence leaves out what a harmful change gains. The page has room for this many characters.
@@ -22,7 +23,9 @@ pub struct Offer {
     pub row: usize,
     pub advice: Advice,
     pub sentence: String,
-    /// In microseconds, when both the run and this change of it have shown their result.
+    /// In microseconds, when the run itself has shown its result.
+    pub own_point: u64,
+    /// In microseconds, when both the run and this change of it have shown theirs.
     pub point: u64,
 }
 
@@ -114,8 +117,23 @@ pub(super) fn best(own: &Trial, rows: &[&Trial]) -> Option<Offer> {
         row,
         advice,
         sentence: sentence(own, rows[row], subject),
+        own_point: before.max(after.min(latest_wait(own))).0,
         point: before.max(after).0,
     })
+}
+
+/// Until when a run waits for the result of its change, which is when a safeguard is seen to act. One that has a result of
+/// its own waits only for the end of its faults, since its figure would scroll past that result.
+fn latest_wait(own: &Trial) -> Time {
+    let run = &own.change.scenario;
+    let is_result = |reading: &Reading| {
+        reading.value > 0 && (reading.gravity < Gravity::Delay || reading.metric == Metric::Backlog)
+    };
+    if !own.seeds[0].readings.iter().any(is_result) {
+        return run.until;
+    }
+    let is_after_faults = |at: &Time| run.setup.actions.iter().all(|timed| timed.at < *at);
+    looks(run).into_iter().find(is_after_faults).unwrap_or(run.until)
 }
 
 /// Counts have to be equal, since the offer quotes them. Delays grow a little by chance.

@@ -16,10 +16,11 @@ use scenario::Scenario;
 /// The run's own seed is one of them.
 pub const SEEDS: usize = 5;
 
-/// When a run is asked whether its harm is complete, in milliseconds after its last action.
-const LOOKS: [i64; 4] = [300, 600, 1_000, 2_000];
-/// A design has longer timeouts. Its last action is usually a repair, just before which the picture still shows the fault.
-const DESIGN_LOOKS: [i64; 4] = [-1, 1_000, 3_000, 6_000];
+/// When a run is asked whether its harm is complete, in milliseconds after its last action. Just before a repair, the
+/// picture still shows the fault.
+const LOOKS: &[i64] = &[-1, 300, 600, 1_000, 2_000];
+/// A design has longer timeouts.
+const DESIGN_LOOKS: &[i64] = &[-1, 1_000, 3_000, 6_000];
 
 /// The runs of a scenario under the [`SEEDS`].
 pub struct Repeats<'a> {
@@ -78,24 +79,15 @@ impl<'a> Repeats<'a> {
         index: usize,
         shows: fn(early: &Counts, end: &Counts) -> bool,
     ) -> Result<(Ended, Time), String> {
-        let Scenario { pattern, setup, until, .. } = self.scenario;
-        let offsets = if pattern.language().is_some() { DESIGN_LOOKS } else { LOOKS };
-        let times = setup.actions.last().into_iter().flat_map(|last| {
-            // A slow node shows only in requests that begin after it, and those take longer.
-            let is_slowed = matches!(last.action, Action::Slow(_, by) if by.0 > 0);
-            let least = if is_slowed { 1_000 } else { i64::MIN };
-            offsets.map(|offset| Time(last.at.0.saturating_add_signed(offset.max(least) * 1_000)))
-        });
-
         let (mut sim, mut looks) = (self.begin(index)?, Vec::new());
-        for at in times.filter(|at| at < until) {
+        for at in self::looks(self.scenario) {
             sim.seek(at)?;
             // What a design still owes is not counted yet, since the page would not show it.
             looks.push((at, Counts::of(&*sim, ongoing_results(&*sim))));
         }
         let ended = self.finish(sim)?;
         let complete = looks.iter().find(|(_, early)| shows(early, &ended.counts));
-        Ok((ended, complete.map_or(*until, |(at, _)| *at)))
+        Ok((ended, complete.map_or(self.scenario.until, |(at, _)| *at)))
     }
 
     fn finish(&self, mut sim: Box<dyn Sim>) -> Result<Ended, String> {
@@ -116,6 +108,23 @@ impl Counts {
         let harms = Harms::of(sim, &story, &results, report.as_ref());
         Counts { tally: story.tally(sim), harms, results }
     }
+}
+
+/// The times at which a run is asked whether its harm is complete.
+pub(super) fn looks(scenario: &Scenario) -> Vec<Time> {
+    let Some(last) = scenario.setup.actions.last() else { return Vec::new() };
+    let offsets = match last.action {
+        _ if scenario.pattern.language().is_some() => DESIGN_LOOKS,
+        Action::Heal(_) => LOOKS,
+        // What a node does when it restarts or resumes is usually the point.
+        _ => &LOOKS[1..],
+    };
+    // A slow node shows only in requests that begin after it, and those take longer.
+    let is_slowed = matches!(last.action, Action::Slow(_, by) if by.0 > 0);
+    let least = if is_slowed { 1_000 } else { i64::MIN };
+    let times =
+        offsets.iter().map(|offset| last.at.0.saturating_add_signed(least.max(*offset) * 1_000));
+    times.map(Time).filter(|at| *at < scenario.until).collect()
 }
 
 /// A scenario's run alone, with one of its [`SEEDS`].

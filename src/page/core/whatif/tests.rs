@@ -1,7 +1,7 @@
 //! Makes the invited act in each gallery card, follows the offer, and compares the run with what was announced.
 
 use super::command::WhatIfCommand;
-use super::{Answer, NextStep, Row, Table};
+use super::{Answer, NextStep, Table};
 use crate::command::{Command, Edit};
 use crate::comparison::command::{CompareWith, ComparisonCommand};
 use crate::effect::Effect;
@@ -62,8 +62,9 @@ fn follow(model: &mut Model) -> Option<String> {
     follow_in(model, &table)
 }
 
-fn point(table: &Table, row: &Row) -> Time {
-    Time(table.offer.as_ref().map_or(row.until, |offer| offer.point.min(row.until)))
+fn own_point(table: &Table) -> Time {
+    let end = table.rows[0].until;
+    Time(table.offer.as_ref().map_or(end, |offer| offer.own_point.min(end)))
 }
 
 fn follow_in(model: &mut Model, table: &Table) -> Option<String> {
@@ -72,9 +73,10 @@ fn follow_in(model: &mut Model, table: &Table) -> Option<String> {
     update(model, command);
     arrive(model);
 
-    let row = &table.rows[table.offer.as_ref()?.row];
+    let offer = table.offer.as_ref()?;
+    let row = &table.rows[offer.row];
     let session = &model.panes.active().session;
-    assert_eq!(session.now(), point(table, row), "{sentence} {:?}", &*model.notices);
+    assert_eq!(session.now(), Time(offer.point.min(row.until)), "{sentence} {:?}", &*model.notices);
     let readings = tally(model).readings;
     let is_said =
         |reading: &Reading| sentence.to_lowercase().contains(&reading.clause.to_lowercase());
@@ -127,8 +129,13 @@ fn check_cards(seconds: f64, golden: Option<&str>) {
         assert_eq!(model.whatif.answer(), None, "{}", expected.id);
         perform(&mut model, &expected);
         let table = finish(&mut model);
-        let pause = point(&table, &table.rows[0]);
-        let after = pause.since(shown(&model).setup.actions.last().unwrap().at);
+        let pause = own_point(&table);
+        let last = shown(&model).setup.actions.last().unwrap().at;
+        let when = if pause < last {
+            "just before".into()
+        } else {
+            format!("{} after", pause.since(last))
+        };
         update(&mut model, Command::Seek(pause));
         arrive(&mut model);
         let (own, own_tally) = (headline(&model).1, tally(&model));
@@ -142,10 +149,7 @@ fn check_cards(seconds: f64, golden: Option<&str>) {
             alike.push(format!("{}: {:?}", expected.id, Vec::from_iter(harms)));
         }
         let (offer, other) = (offer.unwrap_or_default(), headline(&model).1);
-        said += &format!(
-            "{}, {after} after its last action\n{own}\n> {offer}\n{other}\n\n",
-            expected.id
-        );
+        said += &format!("{}, {when} its last action\n{own}\n> {offer}\n{other}\n\n", expected.id);
     }
     if let Some(golden) = golden {
         compare_with_golden(golden, &said);
@@ -202,7 +206,7 @@ fn playback_pauses_once_at_the_result_and_goes_on_with_the_next_act() {
     for is_healed in [false, true] {
         let mut model = split_brain();
         let table = finish(&mut model);
-        let point = point(&table, &table.rows[0]);
+        let point = own_point(&table);
         model.set_playing(true);
         assert_eq!((play(&mut model), model.playback.is_playing()), (point, false));
 
@@ -222,7 +226,7 @@ fn a_distant_point_is_reached_within_a_minute() {
     watch(&mut model, 3.0);
     perform(&mut model, &expectations().find(|it| it.id == "payment").unwrap());
     let table = finish(&mut model);
-    let point = point(&table, &table.rows[0]);
+    let point = own_point(&table);
     assert!(point.0 as f64 / 1e6 / model.playback.rate() > 70.0);
     model.set_playing(true);
     assert_eq!((play(&mut model), model.playback.is_playing()), (point, false));

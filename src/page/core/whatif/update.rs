@@ -112,7 +112,7 @@ impl Model {
         is_outdated || has_paused
     }
 
-    /// Where a live run pauses once: when the result of the user's act has happened. Headline and offer count the same
+    /// Where a live run pauses once: when the result of the user's act has happened. The headline counts the same
     /// harms from there to the end of the measured run, so a table that comes late pauses it at once.
     pub(crate) fn point(&self) -> Option<Time> {
         let pane = self.panes.active();
@@ -120,7 +120,7 @@ impl Model {
         let is_new = self.whatif.held.is_none_or(|(document, _)| document != self.moment().0);
         let is_own = self.whatif.opened(pane.session.scenario()).is_none();
         let (now, end) = (pane.session.now(), Time(table.rows.first()?.until));
-        let point = table.offer.as_ref().map_or(end, |offer| Time(offer.point).min(end));
+        let point = table.offer.as_ref().map_or(end, |offer| Time(offer.own_point).min(end));
         (is_new && is_own && pane.is_live() && self.advises() && now <= end)
             .then_some(point.max(now))
     }

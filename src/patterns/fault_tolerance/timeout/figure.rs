@@ -215,11 +215,12 @@ impl Deadlines {
             } else {
                 Duration(params.patience.0 / 2)
             };
-            // Wasted work is the point of this figure, so only more of it takes its place soon.
+            // Slow and wasted work is the point of this figure, so only more of it takes its place soon.
+            let rival = if interest > Interest::Slow { Interest::Slow } else { Interest::Usual };
             let is_recent = |end: Time| now < end + params.patience * 10;
             match trace.ended() {
                 Some(end) if now >= end.max(self.shown_since) + linger => {
-                    (interest > Interest::Slow && is_recent(end)).then_some(Interest::Slow)
+                    (interest > Interest::Usual && is_recent(end)).then_some(rival)
                 }
                 _ => Some(interest),
             }

@@ -6,7 +6,7 @@ use crate::drawing::Font;
 pub(super) const LEADING: f64 = 14.0;
 
 /// The words of a name, each with the separator after it: `order-`, `Payment`, `Service`.
-pub(super) fn words(name: &str) -> Vec<&str> {
+pub(crate) fn words(name: &str) -> Vec<&str> {
     let mut words = Vec::new();
     let mut start = 0;
     for (before, (index, letter)) in name.chars().zip(name.char_indices().skip(1)) {

@@ -4,6 +4,7 @@ use pattern::figure::Hue;
 use pattern::figure::sequence::{Row, Sequence, Shape};
 
 use super::waterfall::Strip;
+use crate::architecture::name::{self, words};
 use crate::drawing::colours::hue;
 use crate::drawing::{Colour, Element, Font, Path, Text};
 use crate::geometry::{Point, Rect, clamp, point, polyline};
@@ -13,25 +14,44 @@ const FONT: Font = Font::LABEL;
 const LINE: f64 = 14.0;
 /// The room at the left and at the right. Numbers and the marks of dangers are at the left, where a wide diagram begins.
 const MARGINS: (f64, f64) = (40.0, 2.0);
-/// The least and the greatest distance between lifelines.
-const PITCH: (f64, f64) = (66.0, 190.0);
+/// The least and the greatest width of a lifeline's column.
+const COLUMN: (f64, f64) = (50.0, 190.0);
+/// A word that needs more than this is broken.
+const EASY_COLUMN: f64 = 100.0;
+/// What a column has beside its name.
+const PADDING: f64 = 6.0;
 /// How far a lost message gets.
 const LOST_AT: f64 = 0.72;
 
-/// The widths with which a diagram is cramped, and at ease.
-pub fn widths(lifelines: usize) -> (f64, f64) {
-    let [least, wish] =
-        [PITCH.0, 100.0].map(|pitch| MARGINS.0 + MARGINS.1 + pitch * lifelines as f64);
-    (least, wish)
+/// The width in which a diagram is at ease.
+pub fn wished_width(lifelines: usize) -> f64 {
+    MARGINS.0 + MARGINS.1 + EASY_COLUMN * lifelines as f64
+}
+
+/// The width of each lifeline's column. They share the room equally, except that a long word gets what it needs.
+fn columns(names: &[String], mut room: f64) -> Vec<f64> {
+    let need = |name: &String| {
+        let widest = words(name).into_iter().map(|word| FONT.width(word)).fold(0.0, f64::max);
+        clamp(widest.ceil() + PADDING, COLUMN.0, EASY_COLUMN)
+    };
+    let mut wide = vec![false; names.len()];
+    let mut share = room / names.len() as f64;
+    // Each wide column leaves less for the others.
+    while let Some(index) = (0..names.len()).find(|at| !wide[*at] && need(&names[*at]) > share) {
+        wide[index] = true;
+        room -= need(&names[index]);
+        share = (room / wide.iter().filter(|is_wide| !**is_wide).count() as f64).min(share);
+    }
+    names.iter().map(|name| need(name).max(share.min(COLUMN.1))).collect()
 }
 
 /// The strips for a width. They are wider if that has no room for all lifelines.
 pub fn draw(sequence: &Sequence, width: f64) -> Vec<Strip> {
-    let count = sequence.lifelines.len() as f64;
-    let width = width.max(widths(sequence.lifelines.len()).0);
     let room = width - MARGINS.0 - MARGINS.1;
-    let pitch = (room / count).min(PITCH.1);
-    let sheet = Sheet { sequence, width, pitch, left: MARGINS.0 + (room - count * pitch) / 2.0 };
+    let columns = columns(&sequence.lifelines, room);
+    let spare = room - columns.iter().sum::<f64>();
+    let left = MARGINS.0 + spare.max(0.0) / 2.0;
+    let sheet = Sheet { sequence, width: width + (-spare).max(0.0).floor(), columns, left };
 
     let mut strips = vec![sheet.heads()];
     for (number, row) in sequence.numbered() {
@@ -62,34 +82,31 @@ pub fn danger(strip: &Strip, is_grave: bool) -> [Element; 2] {
 struct Sheet<'a> {
     sequence: &'a Sequence,
     width: f64,
-    pitch: f64,
+    columns: Vec<f64>,
     left: f64,
 }
 
 impl Sheet<'_> {
     fn x(&self, lifeline: usize) -> f64 {
-        self.left + (lifeline as f64 + 0.5) * self.pitch
+        self.left + self.columns[..lifeline].iter().sum::<f64>() + self.columns[lifeline] / 2.0
     }
 
     fn heads(&self) -> Strip {
-        let (names, room) = (&self.sequence.lifelines, self.pitch - 6.0);
+        let names = &self.sequence.lifelines;
+        let rooms = || names.iter().zip(self.columns.iter().map(|column| column - PADDING));
         // Bold letters are wider.
-        let fits = |font: Font| {
-            names.iter().flat_map(|name| name.split(' ')).all(|word| font.width(word) <= room)
-        };
-        let font = if fits(Font::bold(12.0)) { Font::bold(12.0) } else { FONT };
-        let wrapped = Vec::from_iter(
-            names.iter().map(|name| crate::architecture::name::lines(name, font, room)),
-        );
+        let bold = Font::bold(12.0);
+        let fits = rooms().all(|(name, room)| name.split(' ').all(|word| bold.width(word) <= room));
+        let font = if fits { bold } else { FONT };
+        let wrapped = Vec::from_iter(rooms().map(|(name, room)| name::lines(name, font, room)));
         let height = 10.0 + LINE * wrapped.iter().map(Vec::len).max().unwrap_or(1) as f64;
 
         let mut elements = Vec::new();
         for (index, lines) in wrapped.iter().enumerate() {
-            let plate = Rect::around(
-                point(self.x(index), height / 2.0),
-                (self.pitch - 3.0).min(120.0).max(room.min(font.width(&names[index]) + 12.0)),
-                height,
-            );
+            let column = self.columns[index];
+            let wanted = (column - PADDING).min(font.width(&names[index]) + 12.0);
+            let width = (column - 3.0).min(120.0).max(wanted);
+            let plate = Rect::around(point(self.x(index), height / 2.0), width, height);
             elements.push(Path::rounded(plate, 6.0).filled(Colour::Track).into());
             elements.extend(stacked(lines, plate.centre(), font, Colour::Ink).map(Element::from));
         }
@@ -198,4 +215,19 @@ fn arrow([from, to]: [Point; 2], is_dashed: bool, is_lost: bool, colour: Colour)
     };
     let shaft = Path::new(polyline(&[from, end + back])).stroked(colour, 1.3);
     [shaft.dashed(is_dashed.then_some("4 3")).into(), tip.into()]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_name_takes_room_from_short_ones_instead_of_breaking() {
+        let names = ["customers", "db", "payments", "api"].map(String::from);
+        let columns = columns(&names, 240.0);
+        assert!((columns.iter().sum::<f64>() - 240.0).abs() < 0.01, "{columns:?}");
+        for (name, column) in names.iter().zip(columns) {
+            assert_eq!(name::lines(name, FONT, column - PADDING), [name.as_str()]);
+        }
+    }
 }

@@ -98,7 +98,7 @@ pub struct Needs {
 impl Needs {
     /// The needs of a design with so many blocks. Its card is in the place of the machine.
     pub fn of_design(diagram: [(f64, f64); 2], blocks: usize) -> Needs {
-        let (_, wish) = figure::sequence::widths(blocks.min(LIFELINES_MAX));
+        let wish = figure::sequence::wished_width(blocks.min(LIFELINES_MAX));
         Needs { machine: Some((wish, 0.0)), diagram: Some(diagram), ..Needs::default() }
     }
 

@@ -318,3 +318,14 @@ pub fn open_tab(
     };
     Timeout::new(0, move || opened(open())).forget();
 }
+
+/// Scrolls an element as little as possible, so that a box in it is visible. The page stays where it is.
+pub fn reveal(scroller: &Element, wanted: &Element, margin: f64) {
+    let wanted = wanted.get_bounding_client_rect();
+    let visible = scroller.get_bounding_client_rect();
+    let down = (wanted.bottom() + margin - visible.bottom()).max(0.0);
+    let up = (visible.top() + margin - wanted.top()).max(0.0);
+    if down != up {
+        scroller.set_scroll_top(scroller.scroll_top() + (down - up) as i32);
+    }
+}

@@ -4,7 +4,7 @@ use crate::dom::browser;
 use crate::view::editor::layer::ANCHOR;
 use view::geometry::clamp;
 use wasm_bindgen::JsCast;
-use web_sys::{DomRect, Element, HtmlElement};
+use web_sys::{Element, HtmlElement};
 
 /// The space around the cursor that is scrolled into view with it, in pixels.
 const MARGIN: f64 = 40.0;
@@ -14,10 +14,10 @@ pub fn place(root: &Element, reveals: bool) -> Option<()> {
     let find = |selector: &str| root.query_selector(selector).ok()?;
     let (anchor, code) = (find(&format!(".{ANCHOR}"))?, find(".code")?);
     if reveals {
-        reveal(&code, &anchor.get_bounding_client_rect(), MARGIN);
+        browser::reveal(&code, &anchor, MARGIN);
     }
     let popup: HtmlElement = find(".completions")?.dyn_into().ok()?;
-    reveal(&find("[role=listbox]")?, &find(".next")?.get_bounding_client_rect(), 0.0);
+    browser::reveal(&find("[role=listbox]")?, &find(".next")?, 0.0);
     let [word, size, frame] = [&anchor, &*popup, root].map(Element::get_bounding_client_rect);
     let panel = root.closest(".tab-body").ok()??.get_bounding_client_rect();
     let below = panel.bottom().min(browser::page_height()) - word.bottom();
@@ -27,14 +27,4 @@ pub fn place(root: &Element, reveals: bool) -> Option<()> {
     browser::set_pixels(&popup, "left", left);
     browser::set_pixels(&popup, "top", top - frame.top());
     Some(())
-}
-
-/// Scrolls an element as little as possible, so that a box in it is visible. The page stays where it is.
-fn reveal(scroller: &Element, wanted: &DomRect, margin: f64) {
-    let visible = scroller.get_bounding_client_rect();
-    let down = (wanted.bottom() + margin - visible.bottom()).max(0.0);
-    let up = (visible.top() + margin - wanted.top()).max(0.0);
-    if down != up {
-        scroller.set_scroll_top(scroller.scroll_top() + (down - up) as i32);
-    }
 }

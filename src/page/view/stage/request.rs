@@ -1,6 +1,7 @@
 //! The card beside a design: one request as a sequence diagram, or the state machines. [`view::figure::sequence`] decides
 //! what is drawn.
 
+use crate::dom::browser;
 use crate::view::controls::{option, side_id, value_of};
 use crate::view::memo::{MemoView, memo};
 use crate::view::picture::{fitted, group, picture};
@@ -16,10 +17,13 @@ use pattern::figure::sequence::{Offer, Row, Sequence};
 use review::sequence::dangers::Danger;
 use view::figure::sequence::{danger, draw};
 use view::figure::waterfall::Strip;
+use web_sys::Element;
 use yew::prelude::*;
 
 /// So many dangers are spelled out below the diagram.
 const LISTED: usize = 2;
+/// The pixels around a revealed row: enough for the row after it.
+const REVEALED_AROUND: f64 = 28.0;
 
 pub fn card(page: &Page, side: Side) -> Html {
     let Some(pane) = page.model.panes.on(side) else { return html! {} };
@@ -141,10 +145,15 @@ impl Diagram {
     fn strips(&self, width: f64) -> Html {
         let strips = draw(&self.sequence, width);
         let rows = strips[1..].iter().zip(&self.sequence.rows).enumerate();
+        let point = self
+            .sequence
+            .point()
+            .map(|row| html! { <Reveal request={self.sequence.request} {row} {width} /> });
         html! {
             <>
                 <div class="heads">{ sized(&strips[0], html! {}) }</div>
                 <ol aria-label="Sequence of the request">{ for rows.map(|(index, (strip, row))| self.row(index, strip, row)) }</ol>
+                { for point }
             </>
         }
     }
@@ -207,6 +216,28 @@ impl Diagram {
         }
         html! { if !listed.is_empty() { <div class="dangers" role="group" aria-label="Dangerous steps">{ for listed }</div> } }
     }
+}
+
+#[derive(Clone, PartialEq, Properties)]
+struct Point {
+    request: u32,
+    row: usize,
+    width: f64,
+}
+
+/// Scrolls to a row of the list above it, once. In a low window, the harm would lie below the card.
+#[component]
+fn Reveal(point: &Point) -> Html {
+    let anchor = use_node_ref();
+    let end = anchor.clone();
+    use_effect_with(point.clone(), move |point| {
+        if let Some(scroller) = end.cast::<Element>().and_then(|end| end.parent_element())
+            && let Some(row) = browser::all_within(&scroller, "li").get(point.row)
+        {
+            browser::reveal(&scroller, row, REVEALED_AROUND);
+        }
+    });
+    html! { <div ref={anchor} /> }
 }
 
 /// A strip in its own width, which a narrow card scrolls.

@@ -96,6 +96,12 @@ impl Row {
 }
 
 impl Sequence {
+    /// The index of the row that the story leads to: its first harm, or else the last that is out of the ordinary.
+    pub fn point(&self) -> Option<usize> {
+        let harm = self.rows.iter().position(|row| row.hue == Hue::Violation);
+        harm.or_else(|| self.rows.iter().rposition(|row| row.hue != Hue::Quiet))
+    }
+
     /// `Request 41: charged twice`, or `Buyers: order`.
     pub fn title(&self) -> String {
         match &self.fate {

@@ -16,7 +16,7 @@ pub fn chips(chips: &[Chip], run: &Callback<Command>) -> Html {
     }
 }
 
-fn chip(Chip { fault, text, mark, has_length }: &Chip, run: &Callback<Command>) -> Html {
+fn chip(Chip { fault, text, name, mark, has_length }: &Chip, run: &Callback<Command>) -> Html {
     let fault = *fault;
     let onchange = run.reform(move |event: Event| {
         let select: HtmlSelectElement = event.target_unchecked_into();
@@ -29,7 +29,7 @@ fn chip(Chip { fault, text, mark, has_length }: &Chip, run: &Callback<Command>) 
     html! {
         <li class={classes!((*mark == Some(Mark::Cause)).then_some("cause"))}>
             <span class="what" title={text.clone()}>
-                <span>{ text }</span>
+                <span><span>{ name }</span><span>{ text.strip_prefix(name).unwrap_or_default() }</span></span>
                 if let Some(mark) = mark { { " " }<b>{ mark.word() }</b> }
                 if *has_length {
                     <select aria-label={format!("Length: {text}")} title={format!("{text}: change its length")} {onchange}>

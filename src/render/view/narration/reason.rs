@@ -7,7 +7,7 @@ use observer::story::Mark;
 use pattern::figure::Figure;
 use run::Sim;
 use run::faults::Kind;
-use run::faults::injected::describe;
+use run::faults::injected::{describe, name};
 
 /// Of more faults than this, the latest are listed.
 const LISTED_MAX: usize = 6;
@@ -19,6 +19,8 @@ pub struct Chip {
     pub fault: usize,
     /// With the labels of nodes: `Bank slow, 2 s to 5 s`.
     pub text: String,
+    /// How that begins, without the times: `Bank slow`.
+    pub name: String,
     pub mark: Option<Mark>,
     /// Whether it lasts until it is repaired, unlike the loss of one message.
     pub has_length: bool,
@@ -29,6 +31,7 @@ pub fn chips(story: &Story, sim: &dyn Sim) -> Vec<Chip> {
     let chip = |fault: usize| Chip {
         fault,
         text: sim.labels().capital(&describe(sim, &faults[fault])),
+        name: sim.labels().capital(&name(sim, &faults[fault])),
         mark: story.attribution.marks[fault],
         has_length: faults[fault].episodes.iter().all(|it| it.kind != Kind::Momentary),
     };

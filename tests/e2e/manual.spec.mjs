@@ -143,7 +143,7 @@ test("tutorial: draw a design, review it and fix it", async ({ page }) => {
   await tutorial.press(loss);
   await expect(page.getByRole("list", { name: "Sequence of the request" })).toContainText("acknowledged write lost", { timeout: 100_000 });
   // A worker finds the cause.
-  await expect(page.getByText(/^Why the promise broke/)).toBeVisible({ timeout: 100_000 });
+  await expect(page.getByText(/^Why it broke/)).toBeVisible({ timeout: 100_000 });
   await picture(page, "break");
 
   await tutorial.turnTo("Compare");

@@ -212,7 +212,8 @@ impl Harms {
                 _ => counted(lost, subject, "is lost", "are lost"),
             };
             self.add(Metric::Harmed(Harm::Lost), Gravity::Data, lost, "data lost", clause);
-            let clause = counted(duplicated, "request", "takes effect twice", "take effect twice");
+            let clause =
+                counted(duplicated, "request", "takes effect", "take effect") + " more than once";
             let metric = Metric::Harmed(Harm::Duplicated);
             self.add(metric, Gravity::Data, duplicated, "duplicates", clause);
             let clause = counted(halves, "request", "is left half done", "are left half done");

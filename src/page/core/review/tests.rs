@@ -182,11 +182,7 @@ fn the_chain_comes_in_any_tab_and_goes_with_its_run() {
     page.press(Command::SeekEnd);
     let caption = page.model.panes.active().narration.caption();
     let (when, cause) = caption.text.split_once(" s: ").expect(&caption.text);
-    assert!(
-        when.starts_with("Why the promise broke at ") && cause == chain.cause,
-        "{}",
-        caption.text
-    );
+    assert!(when.starts_with("Why it broke at ") && cause == chain.cause, "{}", caption.text);
     page.press(Command::Edit(Edit::Remove(0)));
     assert!(page.model.panes.active().review.chain.is_none());
     page.work(usize::MAX);

@@ -80,5 +80,5 @@ pub fn reason(story: &Story, sim: &dyn Sim, figure: Option<&Figure>) -> Option<S
 
 /// The cause that a review's experiments have confirmed. It is in the present tense, and only about the violation at a time.
 pub fn tested_reason(cause: &str, at: Time) -> String {
-    format!("Why the promise broke at {}: {cause}", prose::clock(at))
+    format!("Why it broke at {}: {cause}", prose::clock(at))
 }

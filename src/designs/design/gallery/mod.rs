@@ -71,7 +71,7 @@ gallery! {
         "circuit breaker, bulkhead, retry, timeout, rate limit, resilience4j, Envoy, Istio, Hystrix, Polly, slow dependency, cascading failure, thread pool exhaustion, load shedding, backpressure";
     EventStreaming: "event-streaming" in "event_streaming/doc.md", COMBINATIONS, "Event streaming", "customers",
         "An event store with an outbox, a log, and a projection that applies each event once.",
-        "Does a broker outage lose or repeat events?",
+        "Can events be lost or repeated?",
         "event sourcing, CQRS, outbox, Kafka, exactly once, exactly-once, change data capture, CDC, Debezium, dual write, duplicate events, idempotent consumer";
     Dynamodb2015: "dynamodb-2015" in "dynamodb_2015/doc.md", INCIDENTS, "DynamoDB, 2015", "storage-servers",
         "Metadata requests time out, and the whole fleet retries them.",

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::repository::{self, Folder};
+use super::repository::Folder;
 use crate::common::has;
 use crate::common::program::{PROGRAM, out, printed, refusal};
 
@@ -238,6 +238,7 @@ mod rendering {
     use std::os::unix::fs::symlink;
     use std::process::Command;
 
+    use super::super::repository;
     use super::*;
 
     /// A project with the files, and with these programs on a search path that has nothing else.

@@ -12,6 +12,7 @@ mod changes;
 mod difference;
 mod moments;
 mod offer;
+mod pause;
 mod repeats;
 mod rivals;
 mod table;

@@ -5,13 +5,13 @@
 use std::cmp::Reverse;
 
 use kernel::prose;
-use kernel::time::{Duration, Time};
+use kernel::time::Duration;
 use observer::harms::{Gravity, Metric, Reading};
 use serde::{Deserialize, Serialize};
 
-use super::difference::{self, Difference};
-use super::repeats::looks;
-use super::{ChangeKind, Counts, Repeats, Trial};
+use super::difference::Difference;
+use super::pause::points;
+use super::{ChangeKind, Trial};
 
 /// A longer sentence leaves out what a harmful change gains. The page has room for this many characters.
 const SENTENCE_MAX: usize = 130;
@@ -109,39 +109,9 @@ pub(super) fn best(own: &Trial, rows: &[&Trial]) -> Option<Offer> {
         _ if subject.is_worse || matches!(rank.point, Point::Relief(_)) => Advice::Try,
         _ => Advice::Fix,
     };
-    let [before, after] = [own, rows[row]].map(|trial| {
-        let run = &trial.change.scenario;
-        Repeats::whole(run).watch(0, is_complete).map_or(run.until, |(_, moment)| moment)
-    });
-    Some(Offer {
-        row,
-        advice,
-        sentence: sentence(own, rows[row], subject),
-        own_point: before.max(after.min(latest_wait(own))).0,
-        point: before.max(after).0,
-    })
-}
-
-/// Until when a run waits for the result of its change, which is when a safeguard is seen to act. One that has a result of
-/// its own waits only for the end of its faults, since its figure would scroll past that result.
-fn latest_wait(own: &Trial) -> Time {
-    let run = &own.change.scenario;
-    let is_result = |reading: &Reading| {
-        reading.value > 0 && (reading.gravity < Gravity::Delay || reading.metric == Metric::Backlog)
-    };
-    if !own.seeds[0].readings.iter().any(is_result) {
-        return run.until;
-    }
-    let is_after_faults = |at: &Time| run.setup.actions.iter().all(|timed| timed.at < *at);
-    looks(run).into_iter().find(is_after_faults).unwrap_or(run.until)
-}
-
-/// Counts have to be equal, since the offer quotes them. Delays grow a little by chance.
-fn is_complete(early: &Counts, end: &Counts) -> bool {
-    let own = |metric| early.harms.get(metric).map_or(0, |reading| reading.value);
-    let mut counts = end.harms.readings.iter().filter(|reading| reading.gravity < Gravity::Delay);
-    counts.all(|reading| own(reading.metric) == reading.value)
-        && difference::between(&early.harms, &end.harms).is_empty()
+    let (own_point, point) = points(own, rows[row]);
+    let sentence = sentence(own, rows[row], subject);
+    Some(Offer { row, advice, sentence, own_point: own_point.0, point: point.0 })
 }
 
 /// What a trial teaches, with the difference that shows it.

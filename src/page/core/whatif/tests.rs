@@ -191,9 +191,9 @@ fn the_lesson_follows_the_offer_and_undo_returns_to_it() {
     assert!(matches!(model.next_step(), Some(NextStep::Offer(again, ..)) if again == sentence));
 }
 
-/// Plays for a minute of wall time, or until it pauses. Returns the cursor.
+/// Plays for twenty seconds of wall time, or until it pauses. Returns the cursor.
 fn play(model: &mut Model) -> Time {
-    for frame in 0..600 {
+    for frame in 0..200 {
         if model.playback.is_playing() {
             update(model, Command::Frame(f64::from(frame) * 100.0));
         }
@@ -221,13 +221,13 @@ fn playback_pauses_once_at_the_result_and_goes_on_with_the_next_act() {
 }
 
 #[test]
-fn a_distant_point_is_reached_within_a_minute() {
-    let mut model = press(card("payment"));
+fn a_distant_point_is_reached_sooner() {
+    let mut model = press(card("ecommerce-order"));
     watch(&mut model, 3.0);
-    perform(&mut model, &expectations().find(|it| it.id == "payment").unwrap());
+    perform(&mut model, &expectations().find(|it| it.id == "ecommerce-order").unwrap());
     let table = finish(&mut model);
     let point = own_point(&table);
-    assert!(point.0 as f64 / 1e6 / model.playback.rate() > 70.0);
+    assert!(point.0 as f64 / 1e6 / model.playback.rate() > 30.0);
     model.set_playing(true);
     assert_eq!((play(&mut model), model.playback.is_playing()), (point, false));
 }

@@ -1,0 +1,55 @@
+//! Finds when a run and its offered change have shown their results, which is where a card pauses. Figures scroll, so that
+//! is as early as the numbers allow.
+
+use kernel::action::Action;
+use kernel::time::Time;
+use observer::harms::{Gravity, Reading};
+
+use super::repeats::looks;
+use super::{Counts, Repeats, Trial, difference};
+
+/// The pause of the run itself, and that of the changed run.
+pub(super) fn points(own: &Trial, changed: &Trial) -> (Time, Time) {
+    let run = &own.change.scenario;
+    let last = run.setup.actions.last();
+    let faults_end = last.map_or(Time::ZERO, |last| last.at);
+
+    // If the change does its harm during the fault, that is also when the safeguard acts.
+    let after = moment(changed, has_same_numbers);
+    let before = moment(own, if after < faults_end { has_same_counts } else { has_same_numbers });
+
+    // Only a run with nothing else to show waits for the moment at which the change does its harm.
+    let is_felt = |reading: &Reading| reading.value > 0 && reading.gravity < Gravity::Delay;
+    let is_healed = last.is_some_and(|last| matches!(last.action, Action::Heal(_)));
+    let wait = if is_healed || own.seeds[0].readings.iter().any(is_felt) {
+        looks(run).into_iter().find(|at| *at > faults_end).map_or(after, |soon| soon.min(after))
+    } else {
+        after
+    };
+    (before.max(wait), before.max(after))
+}
+
+fn moment(trial: &Trial, shows: fn(early: &Counts, end: &Counts) -> bool) -> Time {
+    let run = &trial.change.scenario;
+    Repeats::whole(run).watch(0, shows).map_or(run.until, |(_, moment)| moment)
+}
+
+/// Whether all that an offer can quote is final.
+fn has_same_numbers(early: &Counts, end: &Counts) -> bool {
+    agree(early, end, |_| true)
+}
+
+/// The same, except that an outage may still grow a little.
+fn has_same_counts(early: &Counts, end: &Counts) -> bool {
+    agree(early, end, |reading| !reading.metric.is_time())
+}
+
+/// Delays grow a little by chance, so they never have to be equal.
+fn agree(early: &Counts, end: &Counts, is_exact: fn(&Reading) -> bool) -> bool {
+    let harms = end.harms.readings.iter().filter(|reading| reading.gravity < Gravity::Delay);
+    let is_equal = |reading: &Reading| {
+        early.harms.get(reading.metric).map_or(0, |own| own.value) == reading.value
+    };
+    harms.filter(|reading| is_exact(reading)).all(is_equal)
+        && difference::between(&early.harms, &end.harms).is_empty()
+}

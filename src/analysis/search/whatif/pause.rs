@@ -16,7 +16,7 @@ pub(super) fn points(own: &Trial, changed: &Trial) -> (Time, Time) {
 
     // If the change does its harm during the fault, that is also when the safeguard acts.
     let after = moment(changed, has_same_numbers);
-    let before = moment(own, if after < faults_end { has_same_counts } else { has_same_numbers });
+    let before = moment(own, if after < faults_end { has_all_counts } else { has_same_numbers });
 
     // Only a run with nothing else to show waits for the moment at which the change does its harm.
     let is_felt = |reading: &Reading| reading.value > 0 && reading.gravity < Gravity::Delay;
@@ -34,22 +34,21 @@ fn moment(trial: &Trial, shows: fn(early: &Counts, end: &Counts) -> bool) -> Tim
     Repeats::whole(run).watch(0, shows).map_or(run.until, |(_, moment)| moment)
 }
 
-/// Whether all that an offer can quote is final.
+/// Whether all that an offer can quote is final. Delays grow a little by chance.
 fn has_same_numbers(early: &Counts, end: &Counts) -> bool {
-    agree(early, end, |_| true)
-}
-
-/// The same, except that an outage may still grow a little.
-fn has_same_counts(early: &Counts, end: &Counts) -> bool {
-    agree(early, end, |reading| !reading.metric.is_time())
-}
-
-/// Delays grow a little by chance, so they never have to be equal.
-fn agree(early: &Counts, end: &Counts, is_exact: fn(&Reading) -> bool) -> bool {
-    let harms = end.harms.readings.iter().filter(|reading| reading.gravity < Gravity::Delay);
-    let is_equal = |reading: &Reading| {
-        early.harms.get(reading.metric).map_or(0, |own| own.value) == reading.value
-    };
-    harms.filter(|reading| is_exact(reading)).all(is_equal)
+    harms(end).all(|reading| value_of(reading, early) == reading.value)
         && difference::between(&early.harms, &end.harms).is_empty()
+}
+
+/// Whether no more operations come to harm. An outage may go on, and requests may wait for its end.
+fn has_all_counts(early: &Counts, end: &Counts) -> bool {
+    harms(end).all(|reading| reading.metric.is_time() || value_of(reading, early) >= reading.value)
+}
+
+fn harms(counts: &Counts) -> impl Iterator<Item = &Reading> {
+    counts.harms.readings.iter().filter(|reading| reading.gravity < Gravity::Delay)
+}
+
+fn value_of(reading: &Reading, counts: &Counts) -> u64 {
+    counts.harms.get(reading.metric).map_or(0, |own| own.value)
 }

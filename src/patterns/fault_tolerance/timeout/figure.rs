@@ -71,6 +71,8 @@ enum End {
 enum Interest {
     Usual,
     Slow,
+    /// Its user got no result.
+    Failed,
     /// A service goes on after the deadline.
     Overdue,
     /// A service has begun after the deadline.
@@ -215,12 +217,11 @@ impl Deadlines {
             } else {
                 Duration(params.patience.0 / 2)
             };
-            // Slow and wasted work is the point of this figure, so only more of it takes its place soon.
-            let rival = if interest > Interest::Slow { Interest::Slow } else { Interest::Usual };
+            // Failed and wasted work is the point of this figure, so only more of it takes its place soon.
             let is_recent = |end: Time| now < end + params.patience * 10;
             match trace.ended() {
                 Some(end) if now >= end.max(self.shown_since) + linger => {
-                    (interest > Interest::Usual && is_recent(end)).then_some(rival)
+                    (interest > Interest::Slow && is_recent(end)).then_some(Interest::Slow)
                 }
                 _ => Some(interest),
             }
@@ -289,6 +290,7 @@ impl Trace {
         match self.stays.iter().rfind(|stay| self.is_overdue(stay, now)) {
             Some(stay) if stay.begun > Some(self.deadline) => Interest::Wasted,
             Some(_) => Interest::Overdue,
+            None if user.end.is_some_and(|end| end != End::Served) => Interest::Failed,
             None if user.until(now) > user.arrived + self.slack * 2 => Interest::Slow,
             None => Interest::Usual,
         }

@@ -19,9 +19,10 @@ pub(super) fn points(own: &Trial, changed: &Trial) -> (Time, Time) {
     let before = moment(own, if after < faults_end { has_all_counts } else { has_same_numbers });
 
     // Only a run with nothing else to show waits for the moment at which the change does its harm.
-    let is_felt = |reading: &Reading| reading.value > 0 && reading.gravity < Gravity::Delay;
+    let effects = difference::between(&own.healthy, &own.seeds[0]);
+    let is_felt = effects.iter().any(|effect| effect.is_worse && effect.gravity < Gravity::Delay);
     let is_healed = last.is_some_and(|last| matches!(last.action, Action::Heal(_)));
-    let wait = if is_healed || own.seeds[0].readings.iter().any(is_felt) {
+    let wait = if is_healed || is_felt {
         looks(run).into_iter().find(|at| *at > faults_end).map_or(after, |soon| soon.min(after))
     } else {
         after

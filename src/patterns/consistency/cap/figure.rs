@@ -94,7 +94,7 @@ impl Illustrator<Cap> for Sides {
         let quorums = Quorums { members: collect(params.replicas().map(member)), sets, result };
         let title = match params.mode {
             Mode::Cp if params.majority => "CP: wait for a majority",
-            Mode::Cp => "CP promised, but no majority",
+            Mode::Cp => "CP off: respond without a majority",
             Mode::Ap => "AP: respond alone",
         };
         Figure::new(title, Content::Quorums(quorums), caption)

@@ -58,7 +58,7 @@ params! {
     }
     safeguards {
         /// The balancer keeps sending requests to a dead server, which becomes a black hole.
-        health_check = "health-check", "Health checks", breaks "dead-left-alone";
+        health_check = "health-check", "Ejection", breaks "dead-left-alone";
         /// A slow server gets as many requests as a fast one, and its queue grows.
         weights = "weights", "Weights", breaks "shares-by-weight";
         /// A server that was restarted has no open requests, so it gets all new ones while its caches are

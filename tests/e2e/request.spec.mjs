@@ -35,6 +35,16 @@ test("a harmed request is shown, and its rows move the run", { tag: "@main" }, a
   await expect(card(page).getByRole("img", { name: "States and transitions" })).toBeVisible();
 });
 
+test("in a low window, a long request scrolls to its harm, and no lifeline is cut", async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await open(page, "ecommerce-order/live&t=1s");
+  await page.getByRole("button", { name: "Lose responses" }).click();
+  await page.getByRole("button", { name: "Try without it" }).click({ timeout: 30_000 });
+  await expect(row(page, /paid twice/)).toBeInViewport({ ratio: 1, timeout: 30_000 });
+  await expect(page.locator(".sequence .heads text").first()).toHaveText("customers");
+  await expect(page.locator(".sequence .heads")).toBeInViewport({ ratio: 1 });
+});
+
 test("a marked arrow is broken with the keyboard, and becomes a chip", async ({ page }) => {
   await open(page, `${written(CHECKOUT)}&view=break&t=1s`);
   await row(page, /^2\. api to pay: charge\. A fault here: charged twice$/).press("Enter");

@@ -76,6 +76,19 @@ test("a worker loads the rival pattern, and so does its row", async ({
 	await expect(page.locator("#stage")).toHaveAccessibleName(/Three-phase/);
 });
 
+test("two chips beside a lesson keep their names, and it keeps its question", async ({
+	page,
+}) => {
+	await open(page, "three-phase-commit/live&t=1s");
+	await page.getByRole("button", { name: "Crash the coordinator" }).click();
+	await next(page).getByRole("button", { name: "Try without it" }).click();
+	await expect(next(page).getByText("Can we finish")).toBeVisible();
+	const cut = await page
+		.locator(".fault-chips span span span:first-child")
+		.evaluateAll((names) => names.map((it) => it.scrollWidth > it.clientWidth));
+	expect(cut).toEqual([false, false]);
+});
+
 test("on a phone, the offer and the table fit", async ({ page }) => {
 	await page.setViewportSize({ width: 390, height: 664 });
 	await cutPrimary(page);

@@ -134,6 +134,25 @@ fn no_retry_repeats_a_fact_step() {
     }
 }
 
+#[test]
+fn no_job_repeats_a_fact_step() {
+    for (steps, is_offered) in [
+        ("write a; read b; bank.charge", true),
+        ("write a; fact noted; bank.charge", true),
+        ("write a; read b; fact noted; bank.charge", false),
+        ("write a; bank.charge; fact noted; read b", false),
+    ] {
+        let design = format!(
+            "load users open 1/s\n  do api.go\nservice api\n  on go: {steps}\nstore a\nstore b\n\
+             external bank\n  on charge: fact charged"
+        );
+        let edits = offered(&Vec::from_iter(design.lines())).concat();
+        let is_job =
+            |edit: &Edit| matches!(edit.effect, Effect::Rewrite(_, Rewrite::Sweeper { .. }));
+        assert_eq!(edits.iter().any(is_job), is_offered, "{steps}");
+    }
+}
+
 /// The steps of which operations are made. Each effect states a fact of its own.
 const STEPS: [&str; 10] = [
     "x = read a",

@@ -48,8 +48,20 @@ pub fn beginning(steps: &[Step], store: &str) -> Option<usize> {
     };
     let fits = variables.all(|variable| uses(later, &variable) == 0)
         && !flatten(later).iter().any(decides)
-        && flatten(later).iter().any(|step| !step.act.requests().is_empty());
+        && flatten(later).into_iter().any(has_request)
+        && !would_repeat_a_fact(later);
     fits.then_some(index)
+}
+
+fn has_request(step: &Step) -> bool {
+    !step.act.requests().is_empty()
+}
+
+/// Whether a request can fail after a `fact` step that the job takes too. No idempotency key covers such a step.
+fn would_repeat_a_fact(later: &[Step]) -> bool {
+    let is_fact = |step: &&Step| matches!(step.act, Act::Fact(_));
+    let repeated = flatten(later).into_iter().skip_while(is_fact);
+    repeated.skip_while(|step| !is_fact(step)).any(has_request)
 }
 
 /// Adds the job for the operation with these indexes. It runs once per `age`. `None` if it does not fit, or the store has one.

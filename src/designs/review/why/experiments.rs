@@ -289,7 +289,9 @@ impl<'a> Laboratory<'a> {
         else {
             return Ok(false);
         };
-        let end = (repaired.max(case.symptom.at) + CALM).min(limits::UNTIL);
+        // A fault that nobody repairs is watched until the timeouts behind it have expired.
+        let settled = if repaired == Time::NEVER { case.symptom.at + DRAIN_TIME } else { repaired };
+        let end = (settled.max(case.symptom.at) + CALM).min(limits::UNTIL);
         let gets_fact = |scenario: &Scenario| -> Result<bool, String> {
             let mut has_fact = false;
             case::replay(scenario)?.advance(end, u32::MAX, &mut |_, _, event| {

@@ -15,6 +15,9 @@ use run::entry::{Entry, Setup};
 use run::syntax;
 use run::syntax::{Declarations, Groups, SyntaxError, Tokens};
 
+const MISPLACED_LENGTH: &str =
+    "Only in a question can a fault have a length: repair it in a line of its own";
+
 /// The numbers of actions and notes so far, and of the nodes that they name, in the trunk and all
 /// blocks.
 #[derive(Default)]
@@ -54,12 +57,19 @@ impl<'a> Grammar<'a> {
         let check_input =
             |node, text: &str| check_input(entry, setup, (node, names.of(node)), text);
         let lexicon = Declarations { names, timers: entry.info.timers, check_input: &check_input };
-        match &self.groups {
+        let mut line = words.clone();
+        let actions = match &self.groups {
             Some(groups) => groups.parse(words, &lexicon),
-            None => Ok(vec![super::naming::parse_with_labels(words, scenario, &|words| {
-                syntax::parse(words, &lexicon)
-            })?]),
-        }
+            None => {
+                let parse = |words: &mut Tokens| syntax::parse(words, &lexicon);
+                super::naming::parse_with_labels(words, scenario, &parse).map(|action| vec![action])
+            }
+        };
+        actions.map_err(|error| {
+            let mut all = std::iter::from_fn(|| line.word("a word").ok());
+            let length = all.find(|word| word.at == error.at && word.text == "for");
+            length.map_or(error, |word| word.mistake(MISPLACED_LENGTH))
+        })
     }
 
     /// Writes actions, each text with its time.

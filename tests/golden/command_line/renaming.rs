@@ -113,8 +113,16 @@ impl Renaming {
         });
         let [expected, actual] = [self.apply(&expected), actual].map(|report| words_of(&report));
 
-        let first =
-            (0..=expected.len()).find(|index| expected.get(*index) != actual.get(*index))?;
+        // A name is never capitalised, so neither is a sentence's first word that a block has taken, such as `the`.
+        let is_taken = |index: usize| {
+            let Some((own, word)) = expected.get(index).zip(actual.get(index)) else {
+                return false;
+            };
+            self.names.values().any(|name| name == word) && own.to_lowercase() == *word
+        };
+        let differs =
+            |index: &usize| expected.get(*index) != actual.get(*index) && !is_taken(*index);
+        let first = (0..=expected.len()).find(differs)?;
         let around = |words: &[String]| {
             words[first.saturating_sub(12)..words.len().min(first + 20)].join(" ")
         };

@@ -63,9 +63,13 @@ fn an_event_does_not_move_ahead_of_a_call_that_can_fail() {
     let spellings = [
         "write a fact placed; bank.charge; publish bus.placed",
         "write a; fact placed; bank.charge; publish bus.placed",
-        "write a; bank.charge; fact placed; publish bus.placed",
     ];
-    assert_same_cures(Problem::HalfDone, "api", "outbox: It would move an effect", &spellings);
+    let objection = "outbox: It would move an effect";
+    assert_same_cures(Problem::HalfDone, "api", objection, &spellings);
+
+    // A job would state this fact again, so these steps get one cure fewer.
+    let late_fact = "write a; bank.charge; fact placed; publish bus.placed";
+    assert_same_cures(Problem::HalfDone, "api", objection, &[late_fact]);
 }
 
 #[test]

@@ -141,6 +141,8 @@ fn no_job_repeats_a_fact_step() {
         ("write a; fact noted; bank.charge", true),
         ("write a; read b; fact noted; bank.charge", false),
         ("write a; bank.charge; fact noted; read b", false),
+        ("write a; bank.charge; fact noted", false),
+        ("write a; bank.charge; write a; fact noted", true),
     ] {
         let design = format!(
             "load users open 1/s\n  do api.go\nservice api\n  on go: {steps}\nstore a\nstore b\n\

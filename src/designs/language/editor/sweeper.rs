@@ -48,20 +48,27 @@ pub fn beginning(steps: &[Step], store: &str) -> Option<usize> {
     };
     let fits = variables.all(|variable| uses(later, &variable) == 0)
         && !flatten(later).iter().any(decides)
-        && flatten(later).into_iter().any(has_request)
-        && !would_repeat_a_fact(later);
+        && flatten(later).into_iter().any(|step| !step.act.requests().is_empty())
+        && !would_repeat_a_fact(steps, index);
     fits.then_some(index)
 }
 
-fn has_request(step: &Step) -> bool {
-    !step.act.requests().is_empty()
+/// The index of the step that can mark the end: the last request, if it writes the first write's row with another fact.
+fn ending(steps: &[Step], beginning: usize) -> Option<usize> {
+    let last = steps.iter().rposition(|step| !matches!(step.act, Act::Fact(_) | Act::Work(_)))?;
+    let [mut first, mut end] = [beginning, last].map(|index| steps[index].clone());
+    let (first, end) = (write_of(&mut first)?, write_of(&mut end)?);
+    let facts = first.fact.as_ref().zip(end.fact.as_ref());
+    let is_end = print::row(&first.row) == print::row(&end.row)
+        && facts.is_none_or(|(first, end)| first.name.text != end.name.text);
+    is_end.then_some(last)
 }
 
-/// Whether a request can fail after a `fact` step that the job takes too. No idempotency key covers such a step.
-fn would_repeat_a_fact(later: &[Step]) -> bool {
-    let is_fact = |step: &&Step| matches!(step.act, Act::Fact(_));
-    let repeated = flatten(later).into_iter().skip_while(is_fact);
-    repeated.skip_while(|step| !is_fact(step)).any(has_request)
+/// Whether the job would take a `fact` step before the end is marked. No idempotency key covers such a step.
+fn would_repeat_a_fact(steps: &[Step], beginning: usize) -> bool {
+    let is_fact = |step: &Step| matches!(step.act, Act::Fact(_));
+    let repeated = &steps[beginning + 1..=ending(steps, beginning).unwrap_or(steps.len() - 1)];
+    flatten(repeated).into_iter().skip_while(|step| is_fact(step)).any(is_fact)
 }
 
 /// Adds the job for the operation with these indexes. It runs once per `age`. `None` if it does not fit, or the store has one.
@@ -83,15 +90,9 @@ pub fn add(
     let index = beginning(steps, store)?;
     let first = write_of(&mut steps[index])?;
     let (begun, row) = (fact_of(first, "begun")?, first.row.clone());
-    let is_end = |write: &mut Write| {
-        print::row(&write.row) == print::row(&row)
-            && write.fact.as_ref().is_none_or(|fact| fact.name.text != begun.text)
-    };
-    let last = steps.iter().rposition(|step| !matches!(step.act, Act::Fact(_) | Act::Work(_)))?;
-    let last = if write_of(&mut steps[last]).is_some_and(is_end) {
-        &mut steps[last]
-    } else {
-        steps.push_mut(call(Request::Write(Write::new(Verb::Write, row)), None))
+    let last = match ending(steps, index) {
+        Some(last) => &mut steps[last],
+        None => steps.push_mut(call(Request::Write(Write::new(Verb::Write, row)), None)),
     };
     let finished = vec![fact_of(write_of(last)?, "finished")?];
 

@@ -113,8 +113,8 @@ impl Case {
 
     /// When the last of the causes has ended, if there are any and all have by a time.
     pub fn causes_ended(&self, by: Time) -> Option<Time> {
-        let ends = self.causes.iter().map(|fault| fault.end().unwrap_or(Time::NEVER));
-        ends.max().filter(|end| *end <= by)
+        let ends: Option<Vec<Time>> = self.causes.iter().map(|fault| fault.end()).collect();
+        ends?.into_iter().max().filter(|end| *end <= by)
     }
 }
 

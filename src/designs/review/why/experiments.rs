@@ -284,13 +284,13 @@ impl<'a> Laboratory<'a> {
     /// Whether the harmed request gets its missing fact after the faults are over, and only thanks to a change.
     fn makes_up(&self, changed: &Scenario, harmed: Option<u32>) -> Result<bool, String> {
         let case = self.case;
-        let (Subject::Facts { second, within: Some(_), .. }, Some(harmed), Some(repaired)) =
-            (&case.symptom.subject, harmed, case.causes_ended(Time::NEVER))
+        let (Subject::Facts { second, within: Some(_), .. }, Some(harmed), [_, ..]) =
+            (&case.symptom.subject, harmed, &case.causes[..])
         else {
             return Ok(false);
         };
         // A fault that nobody repairs is watched until the timeouts behind it have expired.
-        let settled = if repaired == Time::NEVER { case.symptom.at + DRAIN_TIME } else { repaired };
+        let settled = case.causes_ended(Time::NEVER).unwrap_or(case.symptom.at + DRAIN_TIME);
         let end = (settled.max(case.symptom.at) + CALM).min(limits::UNTIL);
         let gets_fact = |scenario: &Scenario| -> Result<bool, String> {
             let mut has_fact = false;

@@ -171,9 +171,9 @@ impl Diagram {
         let is_ahead = index + self.ahead >= self.sequence.rows.len();
         html! {
             <li class={classes!(is_ahead.then_some("upcoming"))}>
-                <button type="button" aria-label={format!("{}{warning}", strip.description)}
-                    title={if has_menu { "Go here, or break this step" } else { "Go here" }}
+                <button type="button" title={if has_menu { "Go here, or break this step" } else { "Go here" }}
                     aria-expanded={has_menu.then(|| is_open.to_string())} onclick={self.act.reform(move |_| press.clone())}>
+                    <span class="visually-hidden">{ &strip.description }{ warning }</span>
                     { sized(strip, mark.unwrap_or_default()) }
                 </button>
                 if is_open {

@@ -213,7 +213,10 @@ pub fn missing<'a>(run: &Run<'a>, question: &Question<'a>) -> Option<Answer<'a>>
     {
         answer
     } else if let Some(call) = trace.refs().find(|call| is_bad(call) && is_given_up(*call, at)) {
-        dropped(run, call, at)
+        // A call that has had the effect all the same has left its caller in doubt.
+        let its_effect = after.filter(|it| it.span().is_some_and(|span| span.is_within(call)));
+        let doubt = its_effect.and_then(|effect| in_doubt(run, call.index, effect, false));
+        doubt.unwrap_or_else(|| dropped(run, call, at))
     } else {
         skipped(run, trace, goal)?
     };

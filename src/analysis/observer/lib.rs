@@ -86,7 +86,7 @@ struct Tally {
     judged: u32,
     /// How many of them were harmed.
     harmed: u32,
-    /// Whether some data could not be read.
+    /// Whether more may have been harmed.
     is_partial: bool,
 }
 
@@ -104,9 +104,11 @@ fn count(measure: &Measure, history: &History) -> Option<Count> {
         Rule::LostWrites(held) => (Harm::Lost, registers::lost(history, held)),
         Rule::LostUpdates => (Harm::Lost, updates::lost(history)),
         Rule::LostIncrements(counter) => {
-            let succeeded = ledger::of(history.testimony).outcomes().succeeded as u32;
-            let harmed = succeeded.saturating_sub(*counter);
-            (Harm::Lost, Tally { judged: succeeded, harmed, is_partial: false })
+            let outcomes = ledger::of(history.testimony).outcomes();
+            let harmed = (outcomes.succeeded as u32).saturating_sub(*counter);
+            // An increment that was not acknowledged may hide the loss of one that was.
+            let is_partial = harmed > 0 && outcomes.requests > outcomes.succeeded;
+            (Harm::Lost, Tally { judged: outcomes.succeeded as u32, harmed, is_partial })
         }
         Rule::Duplicated(lists) => (Harm::Duplicated, items::duplicated(history, lists)),
         Rule::DuplicatedInReads => (Harm::Duplicated, items::duplicated_in_reads(history)),

@@ -47,7 +47,7 @@ pub struct Count {
     pub harm: Harm,
     /// How many operations have certainly suffered it.
     pub count: u32,
-    /// Whether some data could not be read, so that zero says nothing.
+    /// Whether the count may be too low, as when some data could not be read. Then zero says nothing.
     #[serde(rename = "partial")]
     pub is_partial: bool,
     /// What is counted, in the singular.

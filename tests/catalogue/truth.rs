@@ -12,6 +12,7 @@ use observer::story::{Mark, Step, StepKind, declared_results, declared_safeguard
 use observer::{Headline, Kind, Story, Tone};
 use pattern::ledger;
 use run::Sim;
+use run::assessment::PropertyResult::{Pending, Stuck};
 use run::entry::Entry;
 use run::faults::injected::Fault;
 use run::frame::PropertyStatus;
@@ -330,7 +331,14 @@ fn untruths(case: &Case) -> (Vec<String>, [bool; 2]) {
             let trigger = told.story.result.as_ref().map(|result| result.declared.trigger.clone());
             (trigger, told.headline.kind, told.unserved())
         };
-        if tally(&rerun) != tally(&told)
+        // A fault that lasts keeps a property pending, so that only the rerun can be stuck.
+        let is_only_stuck = rerun.story.violated().is_some_and(|broken| {
+            let mut own = told.sim.assess().into_iter();
+            let own = own.find(|own| own.property.id == broken.assessment.property.id);
+            (own.unwrap().result, broken.assessment.result) == (Pending, Stuck)
+                && rerun.unserved() == told.unserved()
+        });
+        if tally(&rerun) != tally(&told) && !is_only_stuck
             || rerun.headline.tone == Tone::Good && told.headline.tone <= Tone::Warning
         {
             wrong.push(format!("without what has no effect: {}", rerun.headline));

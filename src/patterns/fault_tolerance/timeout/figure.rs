@@ -379,7 +379,7 @@ fn waterfall(params: &Timeout, trace: Option<&Trace>, cluster: &Cluster) -> Cont
     // The services that the request has not reached keep their rows.
     let reached = trace.map_or(0, |trace| trace.stays.len() - 1);
     for node in (0..params.services).map(NodeId).skip(reached) {
-        add(node, Vec::new(), solid("not called", Hue::Quiet));
+        add(node, Vec::new(), solid("not reached", Hue::Quiet));
     }
     Content::Waterfall(waterfall)
 }

@@ -40,6 +40,7 @@ const GOODS: &str =
     "stock item seat room slot product ticket book fund driver car vehicle table spot inventory";
 const TIMEOUTS: [&str; 5] = ["timeout", "timed out", "times out", "no response", "no reply"];
 const JOBS: &str = "job task message event stream";
+const CONFIRMATIONS: &str = "200 ok ack acknowledged success successfully confirm confirmed sub subscribe subscribed subscription partition assigned";
 const NEGATIONS: &str = "no not non without before within t";
 /// Words that say only how an event travels.
 const TRANSPORT: &str = "publish emit send produce enqueue push consume deliver receive dequeue poll pull subscribe \
@@ -357,6 +358,12 @@ pub fn is_receipt(text: &str) -> bool {
         text,
         "ok ack success successful done complete completed confirmed created saved stored",
     )
+}
+
+/// Whether a broker's response only confirms a subscription. `OrderConfirmed` is an event.
+pub fn confirms(response: &str, request: &str) -> bool {
+    let is_bare = split(response).iter().all(|word| has_word(word, CONFIRMATIONS));
+    has_word(request, "subscribe") && (is_bare || begins_with(response, "ok ack suback subscribed"))
 }
 
 /// Whether a message to a store or a cache writes, if it tells. A noun like `record` counts only before any verb.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Frame, Message, Operator, Outcome, Walker, fork, wording};
+use super::{Frame, Message, Node, Operator, Outcome, Walker, fork, wording};
 use crate::complete::{is_dead_letter, operation_name};
 use crate::gather::Gather;
 use crate::graph::{Arrow, Meaning, Target};
@@ -25,7 +25,13 @@ impl<'a> Walker<'a, '_> {
     /// Lets a service consume the events that a message names, or else those that were published last.
     pub(super) fn deliver(&mut self, broker: usize, consumer: usize, message: &'a Message) {
         let poll = self.polls.remove(&(broker, consumer)).unwrap_or_default();
-        let said = [&message.text, poll].map(wording::event_words).concat();
+        // The confirmation of a subscription names no event, and stands for a delivery only if none is drawn.
+        let is_ack = |it: &Message| wording::confirms(&it.text, poll);
+        if is_ack(message) && self.exchange(message).any(|it| it.from == broker && !is_ack(it)) {
+            return self.frames[broker].nodes.push(Node::Heard(message));
+        }
+        let text = if is_ack(message) { "" } else { &message.text };
+        let said = [text, poll].map(wording::event_words).concat();
         let last = self.state.published.get(&broker).cloned().unwrap_or_default();
         let publication = |event: &Target| self.publications.get(event).map(|at| &self.frames[*at]);
         let publisher = |event: &Target| publication(event)?.caller;
@@ -55,7 +61,7 @@ impl<'a> Walker<'a, '_> {
         events.retain(|event| best.is_some() && rank(event) == best);
         let mut events = Vec::from_iter(events);
         if events.is_empty() {
-            let name = wording::event_name(&message.text).or_else(|| wording::event_name(poll));
+            let name = wording::event_name(text).or_else(|| wording::event_name(poll));
             let event = self.graph.operation(broker, name.as_deref().unwrap_or("message"));
             self.graph[event].is_entry = !self.publications.contains_key(&event);
             events.push(event);

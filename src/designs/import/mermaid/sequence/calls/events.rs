@@ -114,10 +114,15 @@ impl<'a> Walker<'a, '_> {
             self.graph.connect(Arrow { label: text.clone(), ..arrow });
             name = operation_name(text).or(Some("message".into()));
         }
-        let name = name.unwrap_or_else(|| match self.graph.targets(to).count() {
-            0 => "message".into(),
-            earlier => format!("message-{}", earlier + 1),
-        });
+        let earlier = self.graph.targets(to).count();
+        let is_numbered = name.is_none() && earlier > 0;
+        let name = name.unwrap_or_else(|| "message".into());
+        // A consumer that passes its event on to another service makes a new one, or both would get the first.
+        let is_own = |it: &Target| it.component == to && self.graph[*it].name.starts_with(&name);
+        let is_stage = self.frames[self.state.current[from]].events.iter().any(is_own)
+            && self.graph.targets(to).any(|it| self.graph[it].name == name)
+            && self.ahead().any(|it| it.from == to && it.to != from);
+        let name = if is_numbered || is_stage { format!("{name}-{}", earlier + 1) } else { name };
         let event = self.graph.operation(to, &name);
         self.publications.insert(event, self.frames.len());
         self.state.published.insert(to, vec![event]);

@@ -236,7 +236,7 @@ impl<'a> Builder<'a> {
 
     /// Whether a reader takes an earlier message for what leads to a later one, if nothing closer does.
     /// A service acts on what it gets. Whatever is above leads to a client's request, to a further request to one
-    /// service, and to a delivery that does not name its event.
+    /// service, and to a delivery that does not name its event. One that does may still be the next stage of a pipeline.
     fn leads_to(&self, earlier: usize, later: usize) -> bool {
         let Frame { message, events, text, component, caller, .. } = &self.frames[later];
         let Some(message) = message else { return false };
@@ -250,10 +250,12 @@ impl<'a> Builder<'a> {
             let shared = words.iter().filter(|it| said.iter().any(|own| wording::is_akin(own, it)));
             said.is_empty() || 2 * shared.count() > words.len().min(said.len())
         };
+        let Frame { component: receiver, caller: publisher, .. } = self.frames[earlier];
+        let is_stage = publisher.is_some_and(|at| self.frames[at].events == *events);
         match &events[..] {
             [] if is_further || self.graph.kind(message.from) == Kind::Load => true,
-            [] => self.frames[earlier].component == message.from,
-            events => !events.iter().any(is_named),
+            [] => receiver == message.from,
+            events => is_stage && receiver == message.from || !events.iter().any(is_named),
         }
     }
 

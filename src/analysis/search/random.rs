@@ -26,6 +26,7 @@ use kernel::time::Time;
 use pattern::adjacency::Adjacency;
 use pattern::fault::Fault;
 use pattern::fault_model::FaultModel;
+use pattern::lists::distinct;
 use run::Sim;
 use run::assessment::Assessment;
 use scenario::repair::ActiveFaults;
@@ -232,13 +233,10 @@ impl RandomSearch {
 
     /// The inputs that undo the lasting effects of the inputs among these actions.
     fn undoing(&self, actions: &[Timed]) -> Vec<Action> {
-        let mut undoing: Vec<Action> = Vec::new();
-        for timed in actions {
-            let Action::Input(node, input) = &timed.action else { continue };
-            let undo = self.fault_model.undo(*node, input).map(|undo| Action::Input(*node, undo));
-            undoing.extend(undo.filter(|undo| !undoing.contains(undo)));
-        }
-        undoing
+        distinct(actions.iter().filter_map(|timed| {
+            let Action::Input(node, input) = &timed.action else { return None };
+            Some(Action::Input(*node, self.fault_model.undo(*node, input)?))
+        }))
     }
 }
 

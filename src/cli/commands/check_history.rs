@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use kernel::prose;
+use pattern::lists::PushNew;
 use serde::Serialize;
 
 use crate::context::{Context, Exit, Failure};
@@ -158,9 +159,7 @@ fn consistency_models(list: &str) -> Result<Vec<ConsistencyModel>, String> {
         let model = ConsistencyModel::named(name).ok_or_else(|| {
             unknown_name_error("consistency model", name, names(ConsistencyModel::ALL))
         })?;
-        if !models.contains(&model) {
-            models.push(model);
-        }
+        models.push_new(model);
     }
     Ok(models)
 }

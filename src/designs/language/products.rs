@@ -9,6 +9,7 @@ use crate::profiles::{Control, Freedom, Subject};
 use crate::text::settings::{Setting, Value};
 use crate::text::tree::{Kind, Position, Request, Step, Tree};
 use crate::text::values;
+use pattern::lists::PushNew;
 
 /// Why a product cannot carry out an edit, as a sentence.
 pub fn obstacle(tree: &Tree, edit: &Edit) -> Option<String> {
@@ -136,8 +137,8 @@ fn wording(instructions: &[Instruction]) -> String {
 }
 
 fn push_once<'a>(texts: &mut Vec<&'a str>, text: &'a str) {
-    if !text.is_empty() && !texts.contains(&text) {
-        texts.push(text);
+    if !text.is_empty() {
+        texts.push_new(text);
     }
 }
 
@@ -163,9 +164,7 @@ fn writes(tree: &Tree, block: &str) -> bool {
             for request in steps.into_iter().flat_map(|step| step.act.requests()) {
                 if let Request::Operation(call) | Request::Broadcast(call) = request {
                     let callee = (call.block.text.as_str(), Some(call.operation.text.as_str()));
-                    if !reached.contains(&callee) {
-                        reached.push(callee);
-                    }
+                    reached.push_new(callee);
                 }
             }
         }

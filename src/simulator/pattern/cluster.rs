@@ -10,6 +10,7 @@ use kernel::verdicts::{CheckFailure, Verdict};
 use kernel::world::World;
 
 use crate::handler::Event;
+use crate::lists::PushNew;
 use crate::scope::Network;
 use crate::survivors::connects_survivors;
 use crate::{HasKind, Pattern};
@@ -66,10 +67,7 @@ pub(crate) struct Requests {
 
 impl Requests {
     fn name(&self, id: NodeId) {
-        let mut named = self.named.borrow_mut();
-        if !named.contains(&id) {
-            named.push(id);
-        }
+        self.named.borrow_mut().push_new(id);
     }
 
     fn check_at(&self, deadline: Time) {

@@ -8,6 +8,7 @@ use kernel::action::{Action, Link, LinkChange, LinkSettings, Timed};
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::ids::NodeId;
 use kernel::time::Duration;
+use pattern::lists::PushNew;
 
 /// The change that corrects a clock.
 pub const CLOCK_RESET: ClockChange = ClockChange { offset: Some(Offset(0)), drift: Some(Drift(0)) };
@@ -56,13 +57,13 @@ impl ActiveFaults {
             Action::Crash(nodes) | Action::Wipe(nodes) => {
                 self.paused.retain(|node| !nodes.contains(node));
                 self.slow.retain(|node| !nodes.contains(node));
-                add(&mut self.down, nodes);
+                self.down.extend_new(nodes.iter().copied());
             }
             Action::Restart(nodes) => self.down.retain(|node| !nodes.contains(node)),
-            Action::Pause(nodes) => add(&mut self.paused, &up(nodes, &self.down)),
+            Action::Pause(nodes) => self.paused.extend_new(up(nodes, &self.down)),
             Action::Resume(nodes) => self.paused.retain(|node| !nodes.contains(node)),
             Action::Partition(_) => self.partitioned = true,
-            Action::Cut(links) => add(&mut self.cut, links),
+            Action::Cut(links) => self.cut.extend_new(links.iter().copied()),
             Action::Heal(links) if links.is_empty() => {
                 self.partitioned = false;
                 self.cut.clear();
@@ -77,10 +78,12 @@ impl ActiveFaults {
                 }
             }
             Action::Slow(nodes, Duration::ZERO) => self.slow.retain(|node| !nodes.contains(node)),
-            Action::Slow(nodes, _) => add(&mut self.slow, &up(nodes, &self.down)),
+            Action::Slow(nodes, _) => self.slow.extend_new(up(nodes, &self.down)),
             Action::Clock(node, CLOCK_RESET) => self.clocks.retain(|other| other != node),
-            Action::Clock(node, _) => add(&mut self.clocks, &[*node]),
-            Action::Clog(nodes) | Action::Swizzle(nodes, _) => add(&mut self.clogged, nodes),
+            Action::Clock(node, _) => self.clocks.extend_new([*node]),
+            Action::Clog(nodes) | Action::Swizzle(nodes, _) => {
+                self.clogged.extend_new(nodes.iter().copied())
+            }
             // A swizzle in progress may clog the node again.
             Action::Unclog(_) => {}
             // These have no lasting effect.
@@ -123,12 +126,4 @@ impl ActiveFaults {
 
 fn up(nodes: &[NodeId], down: &[NodeId]) -> Vec<NodeId> {
     nodes.iter().copied().filter(|node| !down.contains(node)).collect()
-}
-
-fn add<T: PartialEq + Copy>(list: &mut Vec<T>, more: &[T]) {
-    for item in more {
-        if !list.contains(item) {
-            list.push(*item);
-        }
-    }
 }

@@ -13,6 +13,7 @@ use super::timed::check_input;
 use kernel::action::{Action, Timed};
 use kernel::ids::{Names, NodeId};
 use pattern::declare::{Info, Role};
+use pattern::lists::PushNew;
 use run::syntax;
 
 /// The corresponding nodes in another scenario.
@@ -66,10 +67,8 @@ impl Counterparts {
         let missing = RefCell::new(Vec::new());
         let find = |id: NodeId| {
             let found = self.of(id);
-            let name = self.from.of(id).to_string();
-            let mut missing = missing.borrow_mut();
-            if found.is_none() && !missing.contains(&name) {
-                missing.push(name);
+            if found.is_none() {
+                missing.borrow_mut().push_new(self.from.of(id).to_string());
             }
             found
         };

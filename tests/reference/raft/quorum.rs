@@ -5,6 +5,7 @@ use common::quorum::NodeSet;
 use consensus::raft::Raft;
 use consensus::raft::quorum::Config;
 use kernel::ids::NodeId;
+use pattern::lists::distinct;
 
 use crate::corpora;
 
@@ -49,12 +50,7 @@ fn rows(table: &str) -> Vec<Row<'_>> {
                 found.map_or(Vec::new(), |(_, list)| numbers(list))
             };
             let (members, next) = (list("cfg"), list("cfgj"));
-            let mut ids: Vec<NodeId> = Vec::new();
-            for id in members.iter().chain(&next).map(|id| NodeId(*id as u16)) {
-                if !ids.contains(&id) {
-                    ids.push(id);
-                }
-            }
+            let ids = distinct(members.iter().chain(&next).map(|id| NodeId(*id as u16)));
             let stored = ids.into_iter().zip(list("idx")).collect();
             Row {
                 config: Config { members: servers(&members), next: servers(&next) },

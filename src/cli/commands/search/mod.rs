@@ -19,6 +19,7 @@ use ::run::syntax::shown;
 use kernel::prose;
 use kernel::time::Time;
 use pattern::fault::Fault;
+use pattern::lists::PushNew;
 use scenario::Scenario;
 use search::Counterexample;
 use search::campaign::Campaign;
@@ -262,11 +263,7 @@ fn faults(args: &Args, scenario: &Scenario) -> Vec<Fault> {
     let Some(FaultKinds { is_addition, kinds }) = &args.faults else { return Vec::new() };
     let tolerated = scenario.info().tolerates;
     let mut faults = if *is_addition { tolerated.to_vec() } else { Vec::new() };
-    for fault in kinds {
-        if !faults.contains(fault) {
-            faults.push(*fault);
-        }
-    }
+    faults.extend_new(kinds.iter().copied());
     faults
 }
 

@@ -5,6 +5,7 @@
 
 use kernel::prose;
 use language::text::upgrade::{old_defaults, without_old_defaults};
+use pattern::lists::PushNew;
 use scenario::{Scenario, places};
 
 /// What breaks under the present defaults, and how to settle it; nothing if the design passes under them too. `failure`
@@ -50,11 +51,9 @@ pub fn objections(
         format!("to take today's defaults, begin with “faultline 3” and leave out {settings}"),
     ];
     for statement in needed.iter().flat_map(|old| &defaults[old]) {
-        let advice =
-            format!("to keep the old behaviour, write this line without a comment: {statement}");
-        if !sentences.contains(&advice) {
-            sentences.push(advice);
-        }
+        sentences.push_new(format!(
+            "to keep the old behaviour, write this line without a comment: {statement}"
+        ));
     }
     sentences
 }

@@ -4,6 +4,7 @@ use kernel::prose::number;
 use language::edit::{self, Cure, Edit, Effect, Size, Target, Trouble};
 use language::keys::key_name;
 use language::products::{configuration, nearest, obstacle};
+use pattern::lists::distinct_by;
 
 use super::rules;
 use super::site::{Edits, Site, Sizes};
@@ -92,12 +93,7 @@ fn complete(survey: &Survey, wanted: Edits) -> Size {
     let wanted: Vec<Edit> = wanted.into_iter().flatten().filter_map(possible).collect();
     let keys: Edits = wanted.iter().filter_map(|edit| keys_for(survey, edit)).flatten().collect();
 
-    let mut edits: Vec<Edit> = Vec::new();
-    for edit in wanted.into_iter().chain(keys.into_iter().flatten()) {
-        if !edits.iter().any(|known| known.overlaps(&edit)) {
-            edits.push(edit);
-        }
-    }
+    let edits = distinct_by(wanted.into_iter().chain(keys.into_iter().flatten()), Edit::overlaps);
     Size {
         real_settings: configuration(survey.tree, &edits),
         resources: edits.iter().filter_map(|edit| resource(survey, edit)).collect(),

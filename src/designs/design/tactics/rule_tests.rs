@@ -3,6 +3,7 @@
 use kernel::time::Duration;
 use language::edit::{self, Callee, Edit, Effect, OperationPath, Problem, Rewrite, Trouble};
 use language::keys;
+use pattern::lists::PushNew;
 use pattern::statistics::Statistics;
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -262,11 +263,7 @@ fn offered(lines: &[&str]) -> Vec<Vec<Edit>> {
     {
         let caller = (problem == Problem::SmallPool).then_some("api");
         let cures = (ADVISER.cures)(lines, &[trouble(problem, block, caller)], &NO_RUNS);
-        for size in cures.into_iter().flat_map(|cure| cure.sizes) {
-            if !all.contains(&size.edits) {
-                all.push(size.edits);
-            }
-        }
+        all.extend_new(cures.into_iter().flat_map(|cure| cure.sizes).map(|size| size.edits));
     }
     all
 }

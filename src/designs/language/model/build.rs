@@ -3,6 +3,7 @@
 use common::placement::ring;
 use kernel::time::Duration;
 use pattern::diagnostic::{Located, Message};
+use pattern::lists::distinct;
 
 use super::damage::Damage;
 use super::scope::Scope;
@@ -414,14 +415,10 @@ fn add_projections(scope: &mut Scope, store: BlockId) {
     let retains =
         |(broker, _): &_| matches!(&scope.at(*broker).kind, Kind::Broker(it) if it.retains);
     let sources: Vec<(BlockId, u16)> = sources.filter(retains).collect();
-    let mut projections = Vec::new();
-    for (broker, subscription) in sources {
-        // Several operations may read one subscription, which must be replayed only once.
-        let projection = (scope.edge(store, broker), subscription);
-        if !projections.contains(&projection) {
-            projections.push(projection);
-        }
-    }
+    // Several operations may read one subscription, which must be replayed only once.
+    let projections = distinct(
+        sources.into_iter().map(|(broker, subscription)| (scope.edge(store, broker), subscription)),
+    );
     if let Kind::Store(store) = &mut scope.at_mut(store).kind {
         store.projections = projections;
     }

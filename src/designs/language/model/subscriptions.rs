@@ -4,6 +4,7 @@
 //! broker's `shared-queue` names have one subscription together. A group never gets an event that it does not consume.
 
 use pattern::diagnostic::Message;
+use pattern::lists::PushNew;
 
 use super::scope::Scope;
 use super::{BlockId, Consumer, Kind, Subscription};
@@ -57,9 +58,7 @@ pub fn subscribe(
     if let Err(place) = subscription.events.binary_search(&event) {
         subscription.events.insert(place, event);
     }
-    if !subscription.edges.contains(&edge) {
-        subscription.edges.push(edge);
-    }
+    subscription.edges.push_new(edge);
     let agrees = subscription.commit == commit;
     let differs = || "All consumers of a group have to commit in the same way".into();
     scope.require(agrees, operation.name.position, differs);

@@ -6,6 +6,7 @@ use std::cell::RefCell;
 use std::convert::Infallible;
 use std::sync::Arc;
 
+use pattern::lists::PushNew;
 use scenario::Scenario;
 
 use super::load::Workload;
@@ -41,10 +42,7 @@ impl<'a> Results<'a> {
         if let Some(entry) = self.trials.iter().find(|entry| entry.order == order) {
             return entry.result.as_ref();
         }
-        let mut missing = self.missing.borrow_mut();
-        if !missing.contains(&order) {
-            missing.push(order);
-        }
+        self.missing.borrow_mut().push_new(order);
         None
     }
 }

@@ -4,6 +4,7 @@
 
 use kernel::time::{Duration, Time};
 use language::model::{Claim, Model};
+use pattern::lists::PushNew;
 use pattern::statistics::{Phase, Statistics};
 use pattern::telemetry::Reason;
 use serde::{Deserialize, Serialize};
@@ -131,10 +132,7 @@ impl<'a> Meter<'a> {
         }
         for promise in &model.promises {
             let Claim::Objective(objective) = &promise.claim else { continue };
-            let subject = (usize::from(objective.load), objective.within.map(|limit| limit.0));
-            if !subjects.contains(&subject) {
-                subjects.push(subject);
-            }
+            subjects.push_new((usize::from(objective.load), objective.within.map(|limit| limit.0)));
         }
 
         let polled = start.first().map_or(Time::ZERO, |part| Time(part.time.0));

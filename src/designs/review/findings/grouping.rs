@@ -2,6 +2,7 @@
 
 use kernel::order::by_key;
 use language::decisions::FindingId;
+use pattern::lists::distinct;
 
 use super::cause::{Cause, CellSymptom};
 use super::reason::Topic;
@@ -155,13 +156,6 @@ pub(crate) fn gather<T>(items: Vec<T>, joins: impl Fn(&T, &T) -> bool) -> Vec<Ve
     groups
 }
 
-/// The items in their order, each once.
-pub(crate) fn distinct<'a, T: Clone + PartialEq + 'a>(
-    items: impl Iterator<Item = &'a T>,
-) -> Vec<T> {
-    gather(items.collect(), PartialEq::eq).iter().map(|equal| equal[0].clone()).collect()
-}
-
 /// The finding of some samples. The first stands for them.
 fn finding(samples: &[Sample]) -> Finding {
     let lead = &samples[0];
@@ -176,7 +170,7 @@ fn finding(samples: &[Sample]) -> Finding {
     // Only the title of a topic names all its places. The others speak of their first cell.
     let mut standing = lead.standing.clone();
     for other in samples.iter().filter(|sample| sample.topic().is_some()) {
-        let guesses = distinct(standing.guesses.iter().chain(&other.standing.guesses));
+        let guesses = distinct(standing.guesses.iter().chain(&other.standing.guesses).cloned());
         standing.is_joint |= other.standing.is_joint && guesses != standing.guesses;
         standing.guesses = guesses;
     }
@@ -214,12 +208,12 @@ fn finding(samples: &[Sample]) -> Finding {
         extent: words::extent(first, size.as_ref(), worst)
             + &failures.map_or(String::new(), words::failures),
         why: lead.reason.and_then(|reason| words::why(reason, first.cause, standing.basis)),
-        causes: distinct(samples.iter().filter_map(Sample::tested)),
+        causes: distinct(samples.iter().filter_map(Sample::tested).cloned()),
         cell: first.cell,
         property: first.property,
-        other_properties: distinct(all().map(|found| &found.property)).split_off(1),
+        other_properties: distinct(all().map(|found| found.property)).split_off(1),
         others,
-        blocks: distinct(weak.iter().chain(all().flat_map(|found| &found.block))),
+        blocks: distinct(weak.iter().chain(all().flat_map(|found| &found.block)).cloned()),
         folded: Vec::new(),
         cause: first.cause,
         samples: samples.iter().map(|sample| sample.symptoms[0].cell).collect(),

@@ -6,9 +6,10 @@
 
 use language::decisions::FindingId;
 use language::model::{Claim, FactId, Facts, Model};
+use pattern::lists::distinct;
 
 use super::cause::{Cause, CellSymptom, subject};
-use super::{Finding, classify, distinct};
+use super::{Finding, classify};
 use crate::faults::{Cell, Lapse, Scope, Table};
 
 /// Ends the mechanism if the promise is a percentile. Accepting slow requests does not accept failed ones.
@@ -46,7 +47,7 @@ pub fn covers(decided: &FindingId, found: &FindingId) -> bool {
 
 /// These ids without those that another one covers.
 pub(super) fn essential<'a>(ids: impl Iterator<Item = &'a FindingId>) -> Vec<FindingId> {
-    let all = distinct(ids);
+    let all = distinct(ids.cloned());
     let is_covered = |id: &FindingId| all.iter().any(|other| other != id && covers(other, id));
     all.iter().filter(|id| !is_covered(id)).cloned().collect()
 }
@@ -58,13 +59,13 @@ pub(crate) fn id(
     place: &[usize],
     claim: Option<&Claim>,
 ) -> FindingId {
-    let blocks = distinct(place.iter().chain(&subject(claim)));
+    let blocks = distinct(place.iter().chain(&subject(claim)).cloned());
     let is_latency = matches!(claim, Some(Claim::Objective(objective)) if !objective.counts_errors);
     let fact_name = |fact: &FactId| model.facts[usize::from(*fact)].clone();
     FindingId {
         mechanism: format!("{mechanism}{}", if is_latency { LATENCY } else { "" }),
         blocks: blocks.iter().map(|block| model.blocks[*block].name.clone()).collect(),
-        facts: distinct(facts(claim).iter()).iter().map(fact_name).collect(),
+        facts: distinct(facts(claim).iter()).into_iter().map(fact_name).collect(),
     }
 }
 

@@ -4,6 +4,7 @@ use super::Findings;
 use super::settings::weaknesses;
 use super::tests::{review, review_with_seeds, titles};
 use crate::faults::tests::experiment;
+use pattern::lists::distinct;
 
 fn reasons(findings: &Findings) -> Vec<&str> {
     findings.list.iter().map(|finding| finding.why.as_deref().unwrap_or_default()).collect()
@@ -84,7 +85,7 @@ promise 99% of users succeed\n",
     assert_eq!(deadlocks.count(), 1, "{:?}", reasons(&findings));
 
     let ids = Vec::from_iter(findings.entries().into_iter().flat_map(|entry| entry.ids));
-    assert_eq!(ids, super::distinct(ids.iter()));
+    assert_eq!(ids, distinct(ids.iter().cloned()));
 }
 
 #[test]

@@ -3,11 +3,12 @@
 use kernel::prose::agree;
 use language::Toolkit;
 use language::decisions::{Decision, DecisionEdit, DecisionKind, FindingId, spell};
+use pattern::lists::distinct;
 use scenario::Scenario;
 
 use super::cause::CellSymptom;
 use super::identity::{covers, of_cell};
-use super::{Findings, Harm, distinct, words};
+use super::{Findings, Harm, words};
 use crate::faults::{Cell, Table};
 
 /// The rules of the search for the capacity. The mechanisms of their ids begin with them.
@@ -31,7 +32,7 @@ impl Ruling {
         let decisions = narrowed(decisions, &|decided| ids.iter().any(|id| covers(decided, id)));
         let of_kind = |kind| decisions.iter().filter(move |decision| decision.kind == kind);
         let [reasons, notes] = [DecisionKind::Accept, DecisionKind::Comment]
-            .map(|kind| distinct(of_kind(kind).map(|decision| &decision.text)));
+            .map(|kind| distinct(of_kind(kind).map(|decision| decision.text.clone())));
 
         let accepted = of_kind(DecisionKind::Accept).flat_map(|decision| &decision.ids);
         let mut open = ids.to_vec();

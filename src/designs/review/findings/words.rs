@@ -10,6 +10,7 @@ use language::decisions::spell;
 use language::keys::key_name;
 use language::model::{Claim, Facts};
 use pattern::architecture;
+use pattern::lists::{PushNew, distinct};
 
 use super::cause::{Cause, CellSymptom, Reliance, is_loss, is_opaque, lost_blocks};
 use super::reason::Failures;
@@ -130,9 +131,7 @@ pub fn expected(table: &Table, cells: Vec<Cell>) -> Option<Folded> {
             }
             _ => plan.block_name(block),
         };
-        if !names.contains(&name) {
-            names.push(name);
-        }
+        names.push_new(name);
     }
 
     let whole = format!(
@@ -194,7 +193,7 @@ pub fn other_places(finding: &Finding) -> Option<String> {
 }
 
 fn places(finding: &Finding) -> Vec<String> {
-    super::distinct(Vec::from_iter(finding.causes.iter().map(TestedCause::place)).iter())
+    distinct(finding.causes.iter().map(TestedCause::place))
 }
 
 /// Where imported files state the single nodes of a finding.

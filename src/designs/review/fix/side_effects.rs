@@ -18,6 +18,7 @@
 use kernel::order::by_key;
 use language::decisions::FindingId;
 use language::edit::{Edit, Effect, Target};
+use pattern::lists::distinct;
 use scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
@@ -26,7 +27,7 @@ use super::hunt::Goal;
 use crate::faults::{Cell, Fault, Lapse, Mode, OUTAGE, Options, Plan, Run, Scope, Table};
 use crate::findings::cause::{Cause, CellSymptom};
 use crate::findings::identity::of_symptom;
-use crate::findings::{Harm, covers, distinct, settings};
+use crate::findings::{Harm, covers, settings};
 
 /// A design, how it was reviewed, and the cell of the finding that is to be repaired.
 pub struct Reviewed {
@@ -112,7 +113,7 @@ impl Comparison<'_> {
         let all = |table: &Table| table.plan.faults[..table.singles()].to_vec();
         let open = |version, seeds, mut faults: Vec<Fault>| {
             faults.retain(|fault| !has_run([before, after][version as usize], *fault, seeds));
-            (!faults.is_empty()).then(|| (version, seeds, distinct(faults.iter())))
+            (!faults.is_empty()).then(|| (version, seeds, distinct(faults)))
         };
         let first_pass = if self.reviewed.is_some() { Usual } else { First };
 
@@ -243,7 +244,7 @@ impl Comparison<'_> {
             trade_offs: trade_offs.collect(),
             remaining: self.remaining().iter().map(|found| self.describe(found.cell)).collect(),
             other_cause: None,
-            other_places: distinct(Vec::from_iter(other_places).iter()),
+            other_places: distinct(other_places),
         }
     }
 

@@ -20,6 +20,7 @@ pub(crate) mod words;
 
 use kernel::order::by_key;
 use language::Toolkit;
+use pattern::lists::PushNew;
 use scenario::Scenario;
 
 pub(crate) use case::{Case, Standing};
@@ -96,9 +97,7 @@ fn within_budget<'a>(
             trials.len() - 1
         });
 
-        let check = Check::of(table, case.cell);
-        if !trials[index].checks.contains(&check) {
-            trials[index].checks.push(check);
+        if trials[index].checks.push_new(Check::of(table, case.cell)) {
             checks += 1;
         }
     }

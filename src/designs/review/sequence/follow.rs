@@ -14,6 +14,7 @@ use language::input::Input;
 use observer::Story;
 use observer::story::Affected;
 use pattern::labels::Labels;
+use pattern::lists::distinct_by;
 use pattern::statistics::Victim;
 use pattern::telemetry::{Change, Effect, Event, Operation, Reason, Source};
 use run::Sim;
@@ -289,12 +290,7 @@ impl Followed {
                 root.start,
             )
         });
-        let mut firsts: Vec<SpanRef> = Vec::new();
-        for root in all {
-            if firsts.iter().all(|first| kind(*first) != kind(root)) {
-                firsts.push(root);
-            }
-        }
+        let mut firsts = distinct_by(all, |first, root| kind(*first) == kind(*root));
         firsts.sort_by_key(|root| (root.node, Reverse(root.trace.spans.len())));
         firsts
     }

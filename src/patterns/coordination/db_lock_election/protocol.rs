@@ -38,6 +38,7 @@ use std::hash::{Hash, Hasher};
 use super::{Context, DATABASE, INSTANCE, Metric, THE_DATABASE, WORKER, testimony};
 use common::lease::Lease;
 use pattern::clients::{Sighting, witness};
+use pattern::lists::PushNew;
 use pattern::prelude::*;
 
 /// Counts the owners of the row, from 1.
@@ -237,10 +238,7 @@ fn execute(from: NodeId, statement: Message, cx: &mut Context) {
         Message::Result(term, _) if params.fencing && term != disk.term => Message::NoRow(term),
         Message::Result(term, job) => {
             // A leader resends its result until it is acknowledged.
-            let result = JobResult { job, term, by: from };
-            if !disk.results.contains(&result) {
-                disk.results.push(result);
-            }
+            disk.results.push_new(JobResult { job, term, by: from });
             Message::Stored(job)
         }
 

@@ -1,6 +1,7 @@
 //! How the outcomes of two runs differ for their users.
 
 use observer::Service;
+use pattern::lists::distinct;
 use pattern::statistics::{self, Counter};
 use run::Sim;
 use run::assessment::Assessment;
@@ -61,13 +62,10 @@ fn figures(runs: [Outcome; 2]) -> Vec<String> {
     };
 
     let counters = runs.map(Outcome::counters);
-    let mut damage = Vec::new();
-    for Harm { kind, .. } in counters.iter().flat_map(|own| Harm::among(own)) {
-        let clause = counted(kind.many, counters.each_ref().map(|own| Harm::total(kind, own)));
-        if !damage.contains(&clause) {
-            damage.push(clause);
-        }
-    }
+    let harms = counters.iter().flat_map(|own| Harm::among(own));
+    let damage = distinct(harms.map(|Harm { kind, .. }| {
+        counted(kind.many, counters.each_ref().map(|own| Harm::total(kind, own)))
+    }));
 
     let services = runs.map(|run| observer::service(run.sim));
     let requests = |what, size: fn(&Service) -> u64| counted(what, services.each_ref().map(size));

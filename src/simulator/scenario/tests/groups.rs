@@ -1,5 +1,6 @@
 //! Actions on groups of nodes.
 
+use pattern::lists::distinct;
 use proptest::prelude::*;
 
 use super::shop::{NODES, SHOP, parse, read};
@@ -126,13 +127,8 @@ fn limits_count_what_groups_stand_for() {
 /// Different nodes, in runs that often cover a group.
 fn nodes() -> impl Strategy<Value = Vec<NodeId>> {
     prop::collection::vec((0..NODES, 1..8u16), 1..4).prop_map(|runs| {
-        let mut nodes = Vec::new();
-        for id in runs.into_iter().flat_map(|(first, count)| first..NODES.min(first + count)) {
-            if !nodes.contains(&NodeId(id)) {
-                nodes.push(NodeId(id));
-            }
-        }
-        nodes
+        let ids = runs.into_iter().flat_map(|(first, count)| first..NODES.min(first + count));
+        distinct(ids.map(NodeId))
     })
 }
 

@@ -1,6 +1,7 @@
 //! Follows a request from its load through all calls and events.
 
 use kernel::action::Ppm;
+use pattern::lists::PushNew;
 
 use super::shape::{Shape, call_of, is_vacant, take_comments};
 use super::{address, wording};
@@ -267,8 +268,6 @@ impl<'a> Path<'a> {
 
     fn hop(&mut self, from: &str, to: &Name, label: &str, kind: HopKind) {
         let hop = Hop { from: from.into(), to: to.text.clone(), label: label.into(), kind };
-        if !self.hops.contains(&hop) {
-            self.hops.push(hop);
-        }
+        self.hops.push_new(hop);
     }
 }

@@ -3,6 +3,7 @@
 use super::version_2::Subject;
 use crate::keys;
 use crate::text::tree::{Act, Kind, Operation, Request, Step};
+use pattern::lists::PushNew;
 
 /// Whether an edge retries calls. Deliveries of a broker are none.
 pub fn is_retried(edge: &Subject) -> bool {
@@ -46,16 +47,11 @@ pub fn gets_deadlines(subject: &Subject) -> bool {
             if tree.block(caller).is_some_and(|block| block.kind == Kind::Broker) {
                 continue;
             }
-            if tree
-                .edge(caller, callee)
-                .and_then(|edge| edge.settings.find(keys::DEADLINE))
-                .is_some()
-            {
+            let edge = tree.edge(caller, callee);
+            if edge.is_some_and(|edge| edge.settings.find(keys::DEADLINE).is_some()) {
                 return true;
             }
-            if !reached.contains(&caller) {
-                reached.push(caller);
-            }
+            reached.push_new(caller);
         }
         next += 1;
     }

@@ -15,9 +15,10 @@ use language::decisions::FindingId;
 use language::editor::assumptions;
 use language::keys::key_name;
 use language::model::{Block, BlockId, Edge, Kind, Model};
+use pattern::lists::distinct;
 
 use super::cause::{Cause, CellSymptom};
-use super::{Basis, Harm, Weakness, distinct, identity};
+use super::{Basis, Harm, Weakness, identity};
 
 /// The most subjects that a title names.
 const MAX_NAMED: usize = 4;
@@ -184,9 +185,9 @@ pub fn is_shown(weakness: &Weakness, symptom: &CellSymptom) -> bool {
 fn fold(rule: &Rule, flaws: &[(String, Evidence)]) -> Weakness {
     let evidence = || flaws.iter().map(|(_, evidence)| evidence);
     let names = Vec::from_iter(evidence().map(|read| &read.block.name));
-    let guesses = distinct(evidence().flat_map(|read| &read.guesses));
+    let guesses = distinct(evidence().flat_map(|read| &read.guesses).cloned());
 
-    let mut sentences = distinct(flaws.iter().map(|(sentence, _)| sentence));
+    let mut sentences = distinct(flaws.iter().map(|(sentence, _)| sentence.clone()));
     if !guesses.is_empty() {
         let noun = prose::agree(guesses.len(), "a guess", "guesses");
         sentences.push(format!("Depends on {noun}: that {}.", guesses.join("; that ")));
@@ -203,7 +204,7 @@ fn fold(rule: &Rule, flaws: &[(String, Evidence)]) -> Weakness {
         },
         title: rule.title.replace("{}", &list_at_most(&names, MAX_NAMED)),
         sentences,
-        sources: distinct(evidence().flat_map(|read| &read.sources)),
+        sources: distinct(evidence().flat_map(|read| &read.sources).cloned()),
         blocks: evidence().map(|read| read.id.into()).collect(),
     }
 }

@@ -2,6 +2,7 @@
 //! reads from what it has replayed. For sticky sessions it also forwards writes to the primary.
 
 use super::*;
+use pattern::lists::PushNew;
 
 states! {
     pub enum State {
@@ -83,9 +84,7 @@ impl Replica {
                 cx.send(THE_PRIMARY, Message::Write(entry));
             }
             Message::Write(entry) => {
-                if !self.unstored.contains(&entry) {
-                    self.unstored.push(entry);
-                }
+                self.unstored.push_new(entry);
                 let Entry { client, serial, .. } = entry;
                 cx.send(from, Message::WriteResponse(Written { client, serial, lsn: 0 }));
             }

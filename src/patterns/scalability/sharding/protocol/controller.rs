@@ -2,6 +2,7 @@
 //! after the previous one, so no shard can skip an epoch. Clients' requests do not pass through it.
 
 use super::*;
+use pattern::lists::PushNew;
 
 states! {
     pub enum State {
@@ -85,10 +86,7 @@ impl Controller {
     }
 
     fn on_settled(&mut self, from: NodeId, cx: &mut Context) {
-        let shard = cx.params().shard_id(from);
-        if !self.settled.contains(&shard) {
-            self.settled.push(shard);
-        }
+        self.settled.push_new(cx.params().shard_id(from));
         if self.is_settled(cx.params()) {
             cx.cancel_timer(Timer::Announcement);
             self.start_next(cx);

@@ -7,6 +7,7 @@ use super::execution::{Execution, Progress};
 use super::table::INITIAL;
 use super::*;
 use pattern::clients::{Sighting, witness};
+use pattern::lists::PushNew;
 
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Database {
@@ -259,9 +260,7 @@ impl Database {
             let Some(&id) = reached.get(index) else { break };
             let Some(waiter) = self.transaction(id) else { continue };
             for wait in self.waits(params, table, waiter) {
-                if !reached.contains(&wait.to) {
-                    reached.push(wait.to);
-                }
+                reached.push_new(wait.to);
                 edges.push(wait);
             }
         }

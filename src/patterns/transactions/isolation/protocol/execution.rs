@@ -5,6 +5,7 @@
 
 use super::database::Wait;
 use super::*;
+use pattern::lists::PushNew;
 
 /// A statement that has begun.
 #[derive(Clone, Debug, Hash)]
@@ -103,7 +104,7 @@ impl Execution {
                     let version = Version { key, writer: own.id, value: after };
                     cx.disk.table.write(version, UNCOMMITTED);
                     journal.push(Entry::Wrote(version, before));
-                    insert(&mut own.writes, key);
+                    own.writes.push_new(key);
                 }
                 // A delete returns the value that it has removed.
                 self.result.0.extend(after.or(before).map(|value| (key, value)));
@@ -147,7 +148,7 @@ impl Execution {
 
         // Without the safeguard, other transactions can overwrite the row before this one ends: a dirty write.
         if cx.params().write_locks && (current.value.is_some() || self.is_blind()) {
-            insert(&mut own.locks, key);
+            own.locks.push_new(key);
         }
         Ok(current)
     }
@@ -205,11 +206,5 @@ impl Transaction {
     /// Whether a shared lock of the transaction covers a row with either of these values.
     fn has_read(&self, key: Key, values: [Option<i32>; 2]) -> bool {
         self.reads.iter().any(|rows| values.iter().any(|value| rows.include(key, *value)))
-    }
-}
-
-fn insert(keys: &mut Vec<Key>, key: Key) {
-    if !keys.contains(&key) {
-        keys.push(key);
     }
 }

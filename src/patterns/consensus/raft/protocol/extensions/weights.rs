@@ -8,6 +8,7 @@
 use crate::raft::protocol::leader::Leader;
 use crate::raft::{Context, MAX_SERVERS, Raft, SERVER};
 use common::quorum::NodeSet;
+use pattern::lists::PushNew;
 use pattern::prelude::*;
 
 impl Raft {
@@ -38,11 +39,7 @@ impl Leader {
             return;
         }
         let previous = std::mem::replace(&mut self.ranking, vec![me]);
-        for server in std::mem::take(&mut self.responders).into_iter().chain(previous) {
-            if !self.ranking.contains(&server) {
-                self.ranking.push(server);
-            }
-        }
+        self.ranking.extend_new(std::mem::take(&mut self.responders).into_iter().chain(previous));
     }
 }
 

@@ -6,6 +6,7 @@
 
 use kernel::ids::Seed;
 use kernel::time::{Duration, Time};
+use pattern::macros::choices;
 use run::Sim;
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::Scenario;
@@ -33,15 +34,16 @@ pub struct Recoveries {
     pub recovered: u64,
 }
 
-/// How a system responds to its faults.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stability {
-    /// Every property holds in all runs.
-    Stable,
-    /// A property is violated in some runs, but not all runs stay down.
-    Vulnerable,
-    /// No run recovers.
-    Metastable,
+choices! {
+    /// How a system responds to its faults.
+    pub enum Stability {
+        /// Every property holds in all runs.
+        Stable = "stable";
+        /// A property is violated in some runs, but not all runs stay down.
+        Vulnerable = "vulnerable";
+        /// No run recovers.
+        Metastable = "metastable";
+    }
 }
 
 /// How long a run continues past its end while a liveness property is pending.
@@ -110,17 +112,6 @@ impl Recoveries {
             it if it.unharmed == it.seeds => Stability::Stable,
             it if it.recovered == 0 => Stability::Metastable,
             _ => Stability::Vulnerable,
-        }
-    }
-}
-
-impl Stability {
-    /// Its name.
-    pub fn word(self) -> &'static str {
-        match self {
-            Stability::Stable => "stable",
-            Stability::Vulnerable => "vulnerable",
-            Stability::Metastable => "metastable",
         }
     }
 }

@@ -8,6 +8,7 @@ use crate::problems::Problem;
 use kernel::action::Ppm;
 use kernel::prose::{count, duration, durations};
 use kernel::time::Duration;
+use pattern::macros::choices;
 use review::findings::{Entry, Harm};
 use serde::Serialize;
 
@@ -248,79 +249,51 @@ pub enum Level {
     Notice,
 }
 
-/// What a finding says about its promise.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Label {
-    /// It held before, and that was binding.
-    NewlyBroken,
-    /// It is new or stricter, and breaks in a way that fails the review.
-    NewAndBroken,
-    /// It has become worse, as its block expects.
-    BrokenAsExpected,
-    /// It has become worse, and the design accepts that finding.
-    BrokenAsAccepted,
-    /// It newly breaks under a single fault, and the change resolves a finding that is at least as grave.
-    Price,
-    /// It is new or stricter, and only single faults break it, without damage to data.
-    Vulnerable,
-    /// A new scenario only implies it, and breaks it in a way that `check` allows.
-    Broken,
-    /// It breaks when a new part fails.
-    NewFailureMode,
-    /// It broke before, but in fewer runs.
-    BreaksMoreOften,
-    /// It has not broken, but runs end before it is decided.
-    Undecided,
-    /// No run tests it any more.
-    NoLongerExercised,
-    /// It is new, and no run tests it.
-    NotExercised,
-    /// It breaks as it did before.
-    StillBroken,
-    /// It holds now, but claims less.
-    HoldsAsReworded,
-    /// It holds now.
-    Fixed,
-    /// It breaks in fewer runs, or under fewer faults.
-    Improved,
-    /// Its statement is new.
-    Added,
-    /// Its statement is gone.
-    Removed,
-    /// It claims less.
-    Weakened,
-    /// It claims more.
-    Tightened,
-    /// One of its limits is weaker, and another stricter.
-    Changed,
-}
-
-impl Label {
-    /// The words before the finding's sentence.
-    pub fn name(self) -> &'static str {
-        match self {
-            Label::NewlyBroken => "Newly broken",
-            Label::NewAndBroken => "New and broken",
-            Label::BrokenAsExpected => "Broken as expected",
-            Label::BrokenAsAccepted => "Broken as accepted",
-            Label::Price => "Price of the cure",
-            Label::Vulnerable => "Vulnerable",
-            Label::Broken => "Broken",
-            Label::NewFailureMode => "New failure mode",
-            Label::BreaksMoreOften => "Breaks more often",
-            Label::Undecided => "Undecided",
-            Label::NoLongerExercised => "No longer exercised",
-            Label::NotExercised => "Not exercised",
-            Label::StillBroken => "Still broken",
-            Label::HoldsAsReworded => "Holds as reworded",
-            Label::Fixed => "Fixed",
-            Label::Improved => "Improved",
-            Label::Added => "Added",
-            Label::Removed => "Removed",
-            Label::Weakened => "Weakened",
-            Label::Tightened => "Tightened",
-            Label::Changed => "Changed",
-        }
+choices! {
+    /// What a finding says about its promise, with the words that precede its sentence.
+    pub enum Label {
+        /// It held before, and that was binding.
+        NewlyBroken = "Newly broken";
+        /// It is new or stricter, and breaks in a way that fails the review.
+        NewAndBroken = "New and broken";
+        /// It has become worse, as its block expects.
+        BrokenAsExpected = "Broken as expected";
+        /// It has become worse, and the design accepts that finding.
+        BrokenAsAccepted = "Broken as accepted";
+        /// It newly breaks under a single fault, and the change resolves a finding that is at least as grave.
+        Price = "Price of the cure";
+        /// It is new or stricter, and only single faults break it, without damage to data.
+        Vulnerable = "Vulnerable";
+        /// A new scenario only implies it, and breaks it in a way that `check` allows.
+        Broken = "Broken";
+        /// It breaks when a new part fails.
+        NewFailureMode = "New failure mode";
+        /// It broke before, but in fewer runs.
+        BreaksMoreOften = "Breaks more often";
+        /// It has not broken, but runs end before it is decided.
+        Undecided = "Undecided";
+        /// No run tests it any more.
+        NoLongerExercised = "No longer exercised";
+        /// It is new, and no run tests it.
+        NotExercised = "Not exercised";
+        /// It breaks as it did before.
+        StillBroken = "Still broken";
+        /// It holds now, but claims less.
+        HoldsAsReworded = "Holds as reworded";
+        /// It holds now.
+        Fixed = "Fixed";
+        /// It breaks in fewer runs, or under fewer faults.
+        Improved = "Improved";
+        /// Its statement is new.
+        Added = "Added";
+        /// Its statement is gone.
+        Removed = "Removed";
+        /// It claims less.
+        Weakened = "Weakened";
+        /// It claims more.
+        Tightened = "Tightened";
+        /// One of its limits is weaker, and another stricter.
+        Changed = "Changed";
     }
 }
 

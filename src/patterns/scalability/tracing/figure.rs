@@ -290,7 +290,7 @@ fn note(call: &Call, flaw: Option<Chip>, cluster: &Cluster) -> Chip {
     let usual = match call.context {
         None => "called".into(),
         Some(context) if !context.sampled => "not sampled".into(),
-        Some(_) => format!("{}: {took}|{took}", call.work.name()),
+        Some(_) => format!("{}: {took}|{took}", call.work.word()),
     };
     let mut note = flaw.unwrap_or(solid(usual, Hue::Quiet));
     if let Some(attributes) = call.attributes

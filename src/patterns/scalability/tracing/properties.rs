@@ -116,7 +116,7 @@ fn one_trace(_: &Tracing, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> V
     let trace = job.context.trace;
     let other_root = audit.root_of(id, job).filter(|root| root.trace != trace);
     cluster.violation_if(other_root, |Root { trace: other, .. }| {
-        let (work, name) = (job.work.name(), cluster.name(id));
+        let (work, name) = (job.work.word(), cluster.name(id));
         format!(
             "broken trace: “{work}” at {name} is in trace {trace:08x}, but its request is in trace {other:08x}"
         )
@@ -126,7 +126,7 @@ fn one_trace(_: &Tracing, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> V
 fn one_root(_: &Tracing, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(job) = new_inner_job(cluster, id) else { return Ok(()) };
     let (Some((span, _)), None) = (job.span, job.context.parent) else { return Ok(()) };
-    let (number, work, name) = (span_number(span), job.work.name(), cluster.name(id));
+    let (number, work, name) = (span_number(span), job.work.word(), cluster.name(id));
     cluster.violation(format!("span {number}, “{work}” at {name}, has no parent"))
 }
 
@@ -160,7 +160,7 @@ fn whole_traces(_: &Tracing, audit: &mut Audit, cluster: &Cluster, id: NodeId) -
     let Some(job) = new_job(cluster, id) else { return Ok(()) };
     let disagreeing = audit.root_of(id, job).filter(|root| root.sampled != job.span.is_some());
     cluster.violation_if(disagreeing, |root| {
-        let (work, name) = (job.work.name(), cluster.name(id));
+        let (work, name) = (job.work.word(), cluster.name(id));
         if root.sampled {
             format!("the request is traced, but “{work}” at {name} is not")
         } else {

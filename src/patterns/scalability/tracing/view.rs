@@ -40,7 +40,7 @@ fn jobs(service: &Service) -> NodeView {
         let span =
             job.span.map_or("not traced".into(), |(id, _)| format!("span {}", span_number(id)));
         let baggage = baggage(user);
-        view.field(job.work.name(), format_args!("trace {trace:08x}, {span}, {baggage}"));
+        view.field(job.work.word(), format_args!("trace {trace:08x}, {span}, {baggage}"));
     }
     if let Some(attributes) = service.attributes.0 {
         view.field("attributes of the last span", attributes);
@@ -57,7 +57,7 @@ pub(super) fn disk(_: &Tracing, disk: &Disk) -> NodeView {
 pub(super) fn message(_: &Tracing, message: &Message) -> MessageView {
     match message {
         Message::Call { work, context, .. } => {
-            let mut view = MessageView::labelled(work.name());
+            let mut view = MessageView::labelled(work.word());
             match context {
                 Some(context) => {
                     view.field("trace", format_args!("{:08x}", context.trace));

@@ -35,7 +35,7 @@ pub fn print(design: &Design, out: &mut dyn Write) -> io::Result<()> {
                 format!(" Suggested fix: {} ({})", fix.headline, fix.changes.join("; "))
             }));
         }
-        annotate(finding.level, finding.line, finding.label.name(), &message)?;
+        annotate(finding.level, finding.line, finding.label.word(), &message)?;
     }
     Ok(())
 }

@@ -166,7 +166,7 @@ fn items(design: &Design, detail: Detail) -> Vec<String> {
     let mut items = capped(
         errors
             .chain(objections)
-            .chain(findings.iter().map(|it| labelled(it.label.name(), &it.sentence)))
+            .chain(findings.iter().map(|it| labelled(it.label.word(), &it.sentence)))
             .collect(),
     );
     let is_quiet = items.is_empty() && design.status == Status::Changed;

@@ -34,7 +34,7 @@ pub fn apply(before: &Scenario, after: &Scenario) -> Option<(Scenario, String)> 
     for sort in [Sort::Region, Sort::Event, Sort::Fact] {
         for (old, new) in sort.pairs(&renamed, after) {
             if let Some(changed) = sort.rename(&renamed, &old, &new) {
-                renames.push(format!("{} {old} is now {new}", sort.name()));
+                renames.push(format!("{} {old} is now {new}", sort.word()));
                 renamed = changed;
             }
         }

@@ -7,15 +7,17 @@ use crate::change::structure::Structure;
 use language::text::print;
 use language::text::tree::{Claim, Kind, Name, Tree};
 use pattern::editor::Change;
+use pattern::macros::choices;
 use scenario::Scenario;
 
-/// What a name stands for.
-#[derive(Clone, Copy)]
-pub enum Sort {
-    Region,
-    /// Its name includes its broker: `bus.joined`.
-    Event,
-    Fact,
+choices! {
+    /// What a name stands for.
+    pub enum Sort {
+        Region = "region";
+        /// Its name includes its broker: `bus.joined`.
+        Event = "event";
+        Fact = "fact";
+    }
 }
 
 /// A place at which a name is used.
@@ -50,14 +52,6 @@ impl Uses {
 }
 
 impl Sort {
-    pub fn name(self) -> &'static str {
-        match self {
-            Sort::Region => "region",
-            Sort::Event => "event",
-            Sort::Fact => "fact",
-        }
-    }
-
     /// Pairs removed names with added ones that share a use: those that share most first, and equals in their order.
     pub fn pairs(self, before: &Scenario, after: &Scenario) -> Vec<(String, String)> {
         let [earlier, later] = [before, after].map(|version| self.uses(version));

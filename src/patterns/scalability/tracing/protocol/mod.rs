@@ -54,29 +54,16 @@ pub struct Request {
     pub number: u32,
 }
 
-/// The operation that is called: of the gateway, the authentication service, Redis, the user service, the cache and the
-/// database, in this order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Work {
-    Get,
-    Authorize,
-    Session,
-    Profile,
-    Look,
-    Query,
-}
-
-impl Work {
-    /// The name of its span.
-    pub(super) fn name(self) -> &'static str {
-        match self {
-            Work::Get => "GET /profile",
-            Work::Authorize => "authorize",
-            Work::Session => "extend session",
-            Work::Profile => "profile",
-            Work::Look => "cache get",
-            Work::Query => "SELECT user",
-        }
+choices! {
+    /// The operation that is called, with the name of its span: of the gateway, the authentication service, Redis,
+    /// the user service, the cache and the database, in this order.
+    pub enum Work {
+        Get = "GET /profile";
+        Authorize = "authorize";
+        Session = "extend session";
+        Profile = "profile";
+        Look = "cache get";
+        Query = "SELECT user";
     }
 }
 

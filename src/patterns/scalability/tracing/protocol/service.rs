@@ -138,7 +138,7 @@ impl Service {
         cx: &mut Context,
     ) {
         let TraceContext { trace, parent, sampled, .. } = context;
-        let span = sampled.then(|| (cx.open(trace, parent, work.name()), cx.now()));
+        let span = sampled.then(|| (cx.open(trace, parent, work.word()), cx.now()));
         cx.disk.requests += 1;
         let number = cx.disk.requests;
         self.jobs.push(Job {
@@ -249,7 +249,7 @@ impl Job {
     fn call(&mut self, callee: u8, work: Work, cx: &mut Context) {
         self.is_waiting = true;
         self.called_at = cx.now();
-        let name = format!("call {}", work.name());
+        let name = format!("call {}", work.word());
         self.call_span = self.span.map(|(span, _)| cx.open(self.context.trace, Some(span), name));
 
         // An unsampled trace has a context too, or the callee would start a new one, as it does without the safeguard.

@@ -72,7 +72,7 @@ pub enum Node {
 }
 
 /// The registry: its list of workers, and the queue of messages that it processes one by one.
-#[derive(Clone, Debug, Hash)]
+#[derive(Clone, Debug, Default, Hash)]
 pub struct Registry {
     /// Its opinion of each worker that has joined, in their order.
     pub(super) list: Vec<Opinion>,
@@ -179,20 +179,7 @@ impl Node {
 impl Registry {
     /// A registry that starts has forgotten its verdicts, and considers all workers alive.
     pub fn boot(params: &Heartbeat, cx: &mut Cx<Heartbeat>) -> Registry {
-        let mut registry = Registry {
-            list: Vec::new(),
-            alive: 0,
-            line: VecDeque::new(),
-            probes_due: 0,
-            next_probe: 0,
-            is_behind: false,
-            is_sending: false,
-            busy: Duration::ZERO,
-            was_busy: Unhashed::default(),
-            verdicts: Vec::new(),
-            rounds: 0,
-            totals: Totals::default(),
-        };
+        let mut registry = Registry::default();
         registry.admit(params, cx);
         registry.probe(params, cx);
         cx.set_timer(Timer::Round, params.interval);

@@ -91,6 +91,7 @@ impl Page<'_> {
         let class = classes!(
             "stage",
             pane.picture.is_cutting().then_some("cutting"),
+            pane.picture.stroke().map(|_| "stroked"),
             (zoom != Zoom::FIT).then_some("near"),
             pane.gestures.is_ready().then_some("ready"),
             pane.gestures.is_pushing().then_some("pushing"),

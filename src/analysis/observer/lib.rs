@@ -106,8 +106,8 @@ fn count(measure: &Measure, history: &History) -> Option<Count> {
         Rule::LostIncrements(counter) => {
             let outcomes = ledger::of(history.testimony).outcomes();
             let harmed = (outcomes.succeeded as u32).saturating_sub(*counter);
-            // An increment that was not acknowledged may hide the loss of one that was.
-            let is_partial = harmed > 0 && outcomes.requests > outcomes.succeeded;
+            // A failed increment may have taken effect, and so hide the loss of an acknowledged one.
+            let is_partial = harmed > 0 && outcomes.failed > 0;
             (Harm::Lost, Tally { judged: outcomes.succeeded as u32, harmed, is_partial })
         }
         Rule::Duplicated(lists) => (Harm::Duplicated, items::duplicated(history, lists)),

@@ -157,7 +157,9 @@ test("on a phone each question is a card, and nothing is cut off", async ({ page
   const cut = await table(page).evaluate((section) => {
     const isCut = (part) => {
       const { left, right } = part.getBoundingClientRect();
-      return left < 0 || right > innerWidth || part.scrollWidth > part.clientWidth + 1 || part.scrollHeight > part.clientHeight + 1;
+      const overflows = part.scrollWidth > part.clientWidth + 1 || part.scrollHeight > part.clientHeight + 1;
+      // An inline element has no client box, but Firefox gives it a scroll width.
+      return left < 0 || right > innerWidth || (overflows && getComputedStyle(part).display !== "inline");
     };
     return [...section.querySelectorAll("h2, p, .rows, tbody *, .actions *")].filter(isCut).map((part) => part.textContent);
   });

@@ -16,7 +16,12 @@ const IGNORED = "li.card, .listings, .banners, .offer, .traffic, .flow-foot, [da
 
 /** The distinct labels of the headings and controls, without the numbers, which depend on the moment. */
 async function labels(page) {
-  const texts = await page.locator(`:is(h1, h2, h3, button):not(:is(${IGNORED}) *)`).filter({ visible: true }).allTextContents();
+  const labelled = page.locator(`:is(h1, h2, h3, button):not(:is(${IGNORED}) *)`).filter({ visible: true });
+  const texts = await labelled.evaluateAll((all) => all.map((element) => {
+    const shown = element.cloneNode(true);
+    for (const hidden of shown.querySelectorAll(".visually-hidden")) hidden.remove();
+    return shown.textContent;
+  }));
   const plain = texts.map((text) => text.replace(/\d[\d.,]*/g, "#").replace(/\s+/g, " ").trim());
   return `${[...new Set(plain)].filter(Boolean).sort().join("\n")}\n`;
 }

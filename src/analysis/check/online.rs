@@ -20,6 +20,7 @@ use super::model::{Model, Register};
 use kernel::history as simulated;
 use kernel::history::HistoryChecker;
 use kernel::ids::{OpId, RecordId};
+use kernel::lists::distinct;
 use kernel::order::by_key;
 use kernel::vec_map::VecMap;
 use kernel::verdicts::CheckFailure;
@@ -413,13 +414,7 @@ impl<S: Clone + Ord> Object<S> {
         culprit: OpId,
         completed: &simulated::Operation,
     ) -> CheckFailure {
-        let mut states: Vec<String> = Vec::new();
-        for (configuration, _) in self.configurations.iter() {
-            let words = model.words(&configuration.state);
-            if !states.contains(&words) {
-                states.push(words);
-            }
-        }
+        let states = distinct(self.configurations.iter().map(|(it, _)| model.words(&it.state)));
         let asked = self.open.iter().find(|it| it.id == culprit);
         let operation = asked.map_or_else(|| completed.into(), |asked| asked.operation.clone());
         let key = completed.call.key();

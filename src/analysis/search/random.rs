@@ -20,13 +20,13 @@ use super::violation::{CheckReport, ViolatedProperty, check_properties, run_unti
 use kernel::action::{Action, Timed};
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::ids::{NodeId, Seed};
+use kernel::lists::distinct;
 use kernel::order::by_key;
 use kernel::rng::{Purpose, Rng};
 use kernel::time::Time;
 use pattern::adjacency::Adjacency;
 use pattern::fault::Fault;
 use pattern::fault_model::FaultModel;
-use pattern::lists::distinct;
 use run::Sim;
 use run::assessment::Assessment;
 use scenario::repair::ActiveFaults;

@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use kernel::lists::PushNew;
 use kernel::prose;
-use pattern::lists::PushNew;
 use serde::Serialize;
 
 use crate::context::{Context, Exit, Failure};

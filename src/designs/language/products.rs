@@ -9,7 +9,7 @@ use crate::profiles::{Control, Freedom, Subject};
 use crate::text::settings::{Setting, Value};
 use crate::text::tree::{Kind, Position, Request, Step, Tree};
 use crate::text::values;
-use pattern::lists::PushNew;
+use kernel::lists::PushNew;
 
 /// Why a product cannot carry out an edit, as a sentence.
 pub fn obstacle(tree: &Tree, edit: &Edit) -> Option<String> {

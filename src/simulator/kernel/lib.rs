@@ -60,6 +60,7 @@ pub mod host;
 pub mod ids;
 pub mod limits;
 pub mod links;
+pub mod lists;
 pub mod liveness;
 mod messages;
 pub mod narrate;

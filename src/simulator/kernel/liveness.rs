@@ -9,6 +9,7 @@
 
 use crate::config::Config;
 use crate::ids::{NodeId, RecordId};
+use crate::lists::PushNew;
 use crate::order::by_key;
 use crate::time::{Duration, Time};
 use crate::verdicts::{Violation, ViolationEvent};
@@ -62,9 +63,7 @@ pub fn lose(
     if nodes.is_empty() {
         nodes.push(node);
     }
-    if !blame.contains(&record) {
-        blame.push(record);
-    }
+    blame.push_new(record);
 
     let beyond = config.is_beyond(world.acted) || world.verdicts.is_excused(index);
     let violation = ViolationEvent { at: world.now, record, node, why, beyond, blame };

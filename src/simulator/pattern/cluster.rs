@@ -10,10 +10,10 @@ use kernel::verdicts::{CheckFailure, Verdict};
 use kernel::world::World;
 
 use crate::handler::Event;
-use crate::lists::PushNew;
 use crate::scope::Network;
 use crate::survivors::connects_survivors;
 use crate::{HasKind, Pattern};
+use kernel::lists::PushNew;
 
 /// Why a check runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

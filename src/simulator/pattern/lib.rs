@@ -48,7 +48,6 @@ pub mod labels;
 pub mod language;
 pub mod ledger;
 mod limitations;
-pub mod lists;
 pub mod loss;
 pub mod macros;
 pub mod names;

@@ -7,8 +7,8 @@
 use kernel::action::{Action, Link, LinkChange, LinkSettings, Timed};
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::ids::NodeId;
+use kernel::lists::PushNew;
 use kernel::time::Duration;
-use pattern::lists::PushNew;
 
 /// The change that corrects a clock.
 pub const CLOCK_RESET: ClockChange = ClockChange { offset: Some(Offset(0)), drift: Some(Drift(0)) };

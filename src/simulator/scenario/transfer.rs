@@ -12,8 +12,8 @@ use super::edit::renamed;
 use super::timed::check_input;
 use kernel::action::{Action, Timed};
 use kernel::ids::{Names, NodeId};
+use kernel::lists::PushNew;
 use pattern::declare::{Info, Role};
-use pattern::lists::PushNew;
 use run::syntax;
 
 /// The corresponding nodes in another scenario.

@@ -5,7 +5,7 @@ use common::quorum::NodeSet;
 use consensus::raft::Raft;
 use consensus::raft::quorum::Config;
 use kernel::ids::NodeId;
-use pattern::lists::distinct;
+use kernel::lists::distinct;
 
 use crate::corpora;
 

@@ -14,6 +14,7 @@ use super::{Anomaly, Report, cycles, only, version_order};
 use crate::graph::Kind;
 use crate::history::{NEVER, Value};
 use crate::import::pairing::{Recorded, UNNUMBERED};
+use kernel::lists::PushNew;
 
 /// An isolation level. Each forbids what those before it forbid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -246,7 +247,7 @@ pub(super) fn analyze(
         for transactions in objects.values() {
             let mut inference = infer(transactions, model.isolation)?;
             for note in std::mem::take(&mut inference.notes) {
-                push_new(&mut analysis.notes, note);
+                analysis.notes.push_new(note);
             }
             let checked = inference.check_with_variants(*model);
             all.anomalies.merge(checked.anomalies, |a, b| a + b);
@@ -254,12 +255,12 @@ pub(super) fn analyze(
             all.unproven |= checked.unproven;
         }
         if !all.anomalies.0.is_empty() {
-            push_new(&mut analysis.violated, *model);
+            analysis.violated.push_new(*model);
             anomalies.merge(all.anomalies, usize::max);
             continue;
         }
         if all.unproven || !has_read {
-            push_new(&mut analysis.unproven, *model);
+            analysis.unproven.push_new(*model);
             let reason = match has_read {
                 true => "the search for an order of the writes reached its limit",
                 false => "no committed transaction read anything, so there was nothing to check",
@@ -269,7 +270,7 @@ pub(super) fn analyze(
         for order in [ClientOrder::Process, ClientOrder::Realtime] {
             if all.remarks.0.iter().any(|it| it.rules_out.order <= order) {
                 let variant = ConsistencyModel::of(model.isolation, order);
-                push_new(&mut analysis.violated_variants, variant);
+                analysis.violated_variants.push_new(variant);
             }
         }
         remarks.merge(all.remarks, usize::max);
@@ -278,12 +279,6 @@ pub(super) fn analyze(
     (analysis.anomalies, analysis.remarks) = (anomalies.0, remarks.0);
     analysis.notes.extend(caveats(objects.values().flatten(), models));
     Ok(analysis)
-}
-
-fn push_new<T: PartialEq>(list: &mut Vec<T>, item: T) {
-    if !list.contains(&item) {
-        list.push(item);
-    }
 }
 
 /// The reasons why a history cannot test these models in full.

@@ -16,10 +16,10 @@ use operations::{crash, parallel};
 
 use ::run::entry::Entry;
 use ::run::syntax::shown;
+use kernel::lists::PushNew;
 use kernel::prose;
 use kernel::time::Time;
 use pattern::fault::Fault;
-use pattern::lists::PushNew;
 use scenario::Scenario;
 use search::Counterexample;
 use search::campaign::Campaign;

@@ -3,9 +3,9 @@
 //! The design runs again with the present defaults. If that breaks a promise, further runs find the old defaults that it
 //! needs. Its author then either repairs the design or states them, and a stated setting is never questioned.
 
+use kernel::lists::PushNew;
 use kernel::prose;
 use language::text::upgrade::{old_defaults, without_old_defaults};
-use pattern::lists::PushNew;
 use scenario::{Scenario, places};
 
 /// What breaks under the present defaults, and how to settle it; nothing if the design passes under them too. `failure`

@@ -1,10 +1,10 @@
 //! Turns the remedies of the table into cures: at their place, and within what the products and the rules allow.
 
+use kernel::lists::distinct_by;
 use kernel::prose::number;
 use language::edit::{self, Cure, Edit, Effect, Size, Target, Trouble};
 use language::keys::key_name;
 use language::products::{configuration, nearest, obstacle};
-use pattern::lists::distinct_by;
 
 use super::rules;
 use super::site::{Edits, Site, Sizes};

@@ -1,9 +1,9 @@
 //! Each rule refuses an edit that breaks it, and no cure offers such an edit for a generated design.
 
+use kernel::lists::PushNew;
 use kernel::time::Duration;
 use language::edit::{self, Callee, Edit, Effect, OperationPath, Problem, Rewrite, Trouble};
 use language::keys;
-use pattern::lists::PushNew;
 use pattern::statistics::Statistics;
 use proptest::prelude::*;
 use proptest::sample::select;

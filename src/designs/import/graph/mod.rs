@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use kernel::action::Ppm;
+use kernel::lists::PushNew;
 use kernel::time::Duration;
 use language::keys::{self, Key};
 use language::quantity::{Autoscale, Rate};
@@ -325,10 +326,7 @@ impl Graph {
 
     /// Adds a remark, once.
     pub fn remark(&mut self, sentence: String) {
-        let sentence = one_line(&sentence, usize::MAX);
-        if !self.remarks.contains(&sentence) {
-            self.remarks.push(sentence);
-        }
+        self.remarks.push_new(one_line(&sentence, usize::MAX));
     }
 
     /// Adds one remark for all items, if there are any.

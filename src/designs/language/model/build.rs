@@ -1,9 +1,9 @@
 //! Makes the model of a syntax tree: blocks, subscriptions, programs, edges, and the blocks that these imply.
 
 use common::placement::ring;
+use kernel::lists::distinct;
 use kernel::time::Duration;
 use pattern::diagnostic::{Located, Message};
-use pattern::lists::distinct;
 
 use super::damage::Damage;
 use super::scope::Scope;

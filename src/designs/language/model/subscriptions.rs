@@ -3,8 +3,8 @@
 //! A group has a subscription for each event that it consumes, and so a queue for each. Those of its events that the
 //! broker's `shared-queue` names have one subscription together. A group never gets an event that it does not consume.
 
+use kernel::lists::PushNew;
 use pattern::diagnostic::Message;
-use pattern::lists::PushNew;
 
 use super::scope::Scope;
 use super::{BlockId, Consumer, Kind, Subscription};

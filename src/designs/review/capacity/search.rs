@@ -6,7 +6,7 @@ use std::cell::RefCell;
 use std::convert::Infallible;
 use std::sync::Arc;
 
-use pattern::lists::PushNew;
+use kernel::lists::PushNew;
 use scenario::Scenario;
 
 use super::load::Workload;

@@ -2,9 +2,9 @@
 //!
 //! A meter gets the metrics at each poll, and compares them with those of the run without faults.
 
+use kernel::lists::PushNew;
 use kernel::time::{Duration, Time};
 use language::model::{Claim, Model};
-use pattern::lists::PushNew;
 use pattern::statistics::{Phase, Statistics};
 use pattern::telemetry::Reason;
 use serde::{Deserialize, Serialize};

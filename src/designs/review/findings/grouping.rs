@@ -1,8 +1,8 @@
 //! Makes one finding of the broken cells with one root cause, and gives each id to one finding.
 
+use kernel::lists::distinct;
 use kernel::order::by_key;
 use language::decisions::FindingId;
-use pattern::lists::distinct;
 
 use super::cause::{Cause, CellSymptom};
 use super::reason::Topic;

@@ -4,9 +4,9 @@
 //! a finding has those of its cells, so a further block, load or harm is a further id. Ids come from the [`Cause`] and not
 //! from the experiments of `why`, which may confirm nothing, and which split and merge findings.
 
+use kernel::lists::distinct;
 use language::decisions::FindingId;
 use language::model::{Claim, FactId, Facts, Model};
-use pattern::lists::distinct;
 
 use super::cause::{Cause, CellSymptom, subject};
 use super::{Finding, classify};

@@ -4,7 +4,7 @@ use super::Findings;
 use super::settings::weaknesses;
 use super::tests::{review, review_with_seeds, titles};
 use crate::faults::tests::experiment;
-use pattern::lists::distinct;
+use kernel::lists::distinct;
 
 fn reasons(findings: &Findings) -> Vec<&str> {
     findings.list.iter().map(|finding| finding.why.as_deref().unwrap_or_default()).collect()

@@ -1,9 +1,9 @@
 //! Matches the decisions of a design with its findings. A finding is accepted only if each of its ids is.
 
+use kernel::lists::distinct;
 use kernel::prose::agree;
 use language::Toolkit;
 use language::decisions::{Decision, DecisionEdit, DecisionKind, FindingId, spell};
-use pattern::lists::distinct;
 use scenario::Scenario;
 
 use super::cause::CellSymptom;

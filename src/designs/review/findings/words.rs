@@ -1,6 +1,7 @@
 //! The sentences of findings. Each figure in them was measured in the run of the finding's cell, and each setting is the
 //! design's.
 
+use kernel::lists::{PushNew, distinct};
 use kernel::order::by_key;
 use kernel::prose::{
     agree, count, decimal, duration, either, exact_duration, list, list_at_most, number, time,
@@ -10,7 +11,6 @@ use language::decisions::spell;
 use language::keys::key_name;
 use language::model::{Claim, Facts};
 use pattern::architecture;
-use pattern::lists::{PushNew, distinct};
 
 use super::cause::{Cause, CellSymptom, Reliance, is_loss, is_opaque, lost_blocks};
 use super::reason::Failures;

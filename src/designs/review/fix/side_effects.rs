@@ -15,10 +15,10 @@
 //! | a promise that breaks under a fault that it used to survive | names that as a trade-off |
 //! | a promise that breaks under the same fault without the change | is not to blame |
 
+use kernel::lists::distinct;
 use kernel::order::by_key;
 use language::decisions::FindingId;
 use language::edit::{Edit, Effect, Target};
-use pattern::lists::distinct;
 use scenario::Scenario;
 use serde::{Deserialize, Serialize};
 

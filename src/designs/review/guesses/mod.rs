@@ -18,9 +18,9 @@ mod trial;
 pub(crate) mod users;
 pub(crate) mod words;
 
+use kernel::lists::PushNew;
 use kernel::order::by_key;
 use language::Toolkit;
-use pattern::lists::PushNew;
 use scenario::Scenario;
 
 pub(crate) use case::{Case, Standing};

@@ -9,12 +9,12 @@ use std::sync::Arc;
 
 use kernel::action::Action;
 use kernel::ids::NodeId;
+use kernel::lists::distinct_by;
 use kernel::time::{Duration, Time};
 use language::input::Input;
 use observer::Story;
 use observer::story::Affected;
 use pattern::labels::Labels;
-use pattern::lists::distinct_by;
 use pattern::statistics::Victim;
 use pattern::telemetry::{Change, Effect, Event, Operation, Reason, Source};
 use run::Sim;

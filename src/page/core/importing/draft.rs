@@ -2,6 +2,7 @@
 
 use import::merge::{self, Merged};
 use import::{ArrowKind, Connection, File, Kind, Options, Part, Report, import_files};
+use kernel::lists::PushNew;
 use run::syntax::shown;
 use scenario::Scenario;
 use std::rc::Rc;
@@ -105,13 +106,7 @@ impl Draft {
                 self.open_design.iter_mut().for_each(|open| open.is_updated = Some(is_updated));
             }
             Change::Kind(name, kind) => return self.correct(name, kind),
-            Change::Add(sources) => {
-                for source in sources {
-                    if !self.sources.contains(&source) {
-                        self.sources.push(source);
-                    }
-                }
-            }
+            Change::Add(sources) => self.sources.extend_new(sources),
             Change::Remove(index) if index < self.sources.len() => {
                 self.sources.remove(index);
                 return self.guess_with_fewer_files();

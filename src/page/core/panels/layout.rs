@@ -5,6 +5,7 @@
 //! damaged are ignored. This module uses no browser.
 
 use crate::panels::tab::Tab;
+use kernel::lists::distinct;
 use pattern::declare::{Info, StoryPanel};
 
 /// A panel of the side panel.
@@ -274,13 +275,7 @@ fn clamp_width(width: u16) -> u16 {
 
 /// Reads a list of ids, without duplicates.
 fn panels(ids: &str) -> Vec<Panel> {
-    let mut panels = Vec::new();
-    for panel in ids.split_whitespace().filter_map(Panel::of) {
-        if !panels.contains(&panel) {
-            panels.push(panel);
-        }
-    }
-    panels
+    distinct(ids.split_whitespace().filter_map(Panel::of))
 }
 
 #[cfg(test)]

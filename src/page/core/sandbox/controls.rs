@@ -3,6 +3,7 @@
 use crate::stage::Stage;
 use kernel::action::Action;
 use kernel::ids::NodeId;
+use kernel::lists::PushNew;
 use pattern::declare::{Info, Outline};
 use pattern::value::{ParamKind, Value};
 use run::entry::ParamInfo;
@@ -211,8 +212,6 @@ fn setting(scenario: &Scenario, param: ParamInfo, listed: &str) -> Option<Settin
     };
 
     let (_, value) = sandbox::param(scenario, param.key)?;
-    if !values.contains(&value) {
-        values.push(value);
-    }
+    values.push_new(value);
     Some(Setting { param, value, values })
 }

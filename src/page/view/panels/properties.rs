@@ -4,6 +4,7 @@ use crate::view::controls::icon;
 use crate::view::memo::memo_of;
 use crate::view::stage::verdict::sign;
 use kernel::ids::RecordId;
+use kernel::lists::PushNew;
 use kernel::narrate::Line;
 use kernel::order::by_key;
 use kernel::prose;
@@ -90,9 +91,7 @@ fn counts(assessments: &[Assessment]) -> String {
             }
             _ => format!("{number} {name}"),
         };
-        if !parts.contains(&part) {
-            parts.push(part);
-        }
+        parts.push_new(part);
     }
     parts.join(" · ")
 }

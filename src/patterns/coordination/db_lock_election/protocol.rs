@@ -37,8 +37,8 @@ use std::hash::{Hash, Hasher};
 
 use super::{Context, DATABASE, INSTANCE, Metric, THE_DATABASE, WORKER, testimony};
 use common::lease::Lease;
+use kernel::lists::PushNew;
 use pattern::clients::{Sighting, witness};
-use pattern::lists::PushNew;
 use pattern::prelude::*;
 
 /// Counts the owners of the row, from 1.

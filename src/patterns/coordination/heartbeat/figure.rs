@@ -8,6 +8,7 @@ use super::properties::registry;
 use super::protocol::{Opinion, Registry};
 use super::{Cluster, Heartbeat, Mode, THE_REGISTRY, Timer};
 use common::tenure::silence;
+use kernel::lists::PushNew;
 use pattern::figure::chart::{Chart, Curve};
 use pattern::figure::timeline::{Lane, LaneId, Timeline};
 use pattern::figure::{Chip, Figure, Fill, Hue, Illustrator, Step};
@@ -76,9 +77,7 @@ impl Verdicts {
 
     /// Adds a troubled worker. If it displaces another from its lane, that one's bar ends.
     fn follow(&mut self, params: &Heartbeat, worker: NodeId, now: Time) {
-        if !self.troubled.contains(&worker) {
-            self.troubled.push(worker);
-        }
+        self.troubled.push_new(worker);
         if self.troubled.len() > MAX_TROUBLED {
             let oldest = self.troubled.remove(0);
             if params.workers > MAX_LANES && oldest.0 > 1 {

@@ -11,6 +11,7 @@ use super::view::name;
 use super::{Isolation, Rows, Statement, THE_DATABASE, Values, Verb};
 use check::versioned::{Anomaly, Conflict, Dependency, WINDOW};
 use common::tenure::silence;
+use kernel::lists::{distinct, distinct_by};
 use pattern::figure::graph::{Arrow, Graph, Vertex};
 use pattern::figure::ledger::{Ledger, Row, plain};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
@@ -167,7 +168,7 @@ impl Dependencies {
         }
         let edges = self.audit.history.dependencies();
         let waits = waits.iter().map(|wait| wait_arrow(wait, Hue::Trying));
-        let arrows = distinct(waits.chain(edges.iter().map(|edge| arrow(edge, Hue::Quiet))));
+        let arrows = first_arrows(waits.chain(edges.iter().map(|edge| arrow(edge, Hue::Quiet))));
         Graph { vertices: vertices(&self.latest()), arrows, result: None }
     }
 
@@ -280,12 +281,7 @@ impl Log {
 impl Incident {
     /// `arrows` are a path or a cycle, which is drawn from its oldest transaction on.
     fn new(at: Time, arrows: Vec<Arrow>, result: Chip, caption: String) -> Incident {
-        let mut ids = Vec::new();
-        for id in arrows.iter().flat_map(|arrow| [arrow.from, arrow.to]) {
-            if !ids.contains(&id) {
-                ids.push(id);
-            }
-        }
+        let mut ids = distinct(arrows.iter().flat_map(|arrow| [arrow.from, arrow.to]));
         let oldest = (0..ids.len()).min_by_key(|index| ids[*index]).unwrap_or(0);
         ids.rotate_left(oldest);
         Incident { at, arrows, ids, result, caption }
@@ -295,7 +291,7 @@ impl Incident {
         let (title, code) = anomaly.phenomenon.names();
         let result =
             Chip::new(format!("{title} ({code})|{title}|{code}"), Hue::Violation, Fill::Solid);
-        let arrows = distinct(anomaly.edges.iter().map(|edge| arrow(edge, Hue::Violation)));
+        let arrows = first_arrows(anomaly.edges.iter().map(|edge| arrow(edge, Hue::Violation)));
         let caption = format!("{}: {}", kernel::prose::capital(title), explain(anomaly));
         Incident::new(at, arrows, result, caption)
     }
@@ -330,7 +326,7 @@ impl Incident {
         kernel::order::by_key(&mut ids, |id| (*id).into());
 
         let among = edges.iter().filter(|edge| ids.contains(&edge.from) && ids.contains(&edge.to));
-        let arrows = distinct(among.map(|edge| arrow(edge, Hue::Trying)));
+        let arrows = first_arrows(among.map(|edge| arrow(edge, Hue::Trying)));
         let (rule, why) = match reason {
             Reason::Dependencies => ("cycle prevented", "its rw dependencies could close a cycle"),
             _ => ("first updater wins", "a row that it wants to change is newer than its snapshot"),
@@ -356,12 +352,6 @@ fn wait_arrow(&Wait { from, to, key }: &Wait, hue: Hue) -> Arrow {
 }
 
 /// The first arrow from each transaction to each other.
-fn distinct(arrows: impl Iterator<Item = Arrow>) -> Vec<Arrow> {
-    let mut first: Vec<Arrow> = Vec::new();
-    for arrow in arrows {
-        if first.iter().all(|kept| (kept.from, kept.to) != (arrow.from, arrow.to)) {
-            first.push(arrow);
-        }
-    }
-    first
+fn first_arrows(arrows: impl Iterator<Item = Arrow>) -> Vec<Arrow> {
+    distinct_by(arrows, |kept, arrow| (kept.from, kept.to) == (arrow.from, arrow.to))
 }

@@ -1,7 +1,7 @@
 //! How the outcomes of two runs differ for their users.
 
+use kernel::lists::distinct;
 use observer::Service;
-use pattern::lists::distinct;
 use pattern::statistics::{self, Counter};
 use run::Sim;
 use run::assessment::Assessment;

@@ -2,6 +2,7 @@
 
 use kernel::host::Status;
 use kernel::ids::NodeId;
+use kernel::lists::PushNew;
 use kernel::order::by_key;
 use kernel::time::Duration;
 use pattern::architecture::{Block, Kind};
@@ -212,9 +213,7 @@ impl Facts {
                 (false, Some(zone)) => format!("zone {zone}"),
                 (false, None) => continue,
             };
-            if !words.contains(&place) {
-                words.push(place);
-            }
+            words.push_new(place);
         }
         words
     }

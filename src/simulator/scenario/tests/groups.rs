@@ -1,6 +1,6 @@
 //! Actions on groups of nodes.
 
-use pattern::lists::distinct;
+use kernel::lists::distinct;
 use proptest::prelude::*;
 
 use super::shop::{NODES, SHOP, parse, read};

@@ -7,6 +7,7 @@
 //! So a caller whose timeout is shorter than the wait gets regular notices, each of which extends it.
 
 use kernel::ids::NodeId;
+use kernel::lists::PushNew;
 use kernel::time::{Duration, Time};
 
 use super::{Cache, Pending, Slot};
@@ -64,9 +65,7 @@ impl Cache {
             return false;
         }
 
-        if !flight.waiting.contains(&handle) {
-            flight.waiting.push(handle);
-        }
+        flight.waiting.push_new(handle);
         let mut wait = flight.until.min(lookup.since + LONGEST).since(now);
         if lookup.timeout < LONGEST {
             wait = wait.min(NOTICE);

@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use kernel::lists::PushNew;
 use kernel::time::{Duration, Time};
 use pattern::declare::Cluster;
 
@@ -227,8 +228,6 @@ impl Walk<'_> {
     }
 
     fn require(&mut self, block: BlockId) {
-        if !self.blocks.contains(&block) {
-            self.blocks.push(block);
-        }
+        self.blocks.push_new(block);
     }
 }

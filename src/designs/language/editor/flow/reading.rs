@@ -1,7 +1,7 @@
 //! Follows a request from its load through all calls and events.
 
 use kernel::action::Ppm;
-use pattern::lists::PushNew;
+use kernel::lists::PushNew;
 
 use super::shape::{Shape, call_of, is_vacant, take_comments};
 use super::{address, wording};

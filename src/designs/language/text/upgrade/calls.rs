@@ -3,7 +3,7 @@
 use super::version_2::Subject;
 use crate::keys;
 use crate::text::tree::{Act, Kind, Operation, Request, Step};
-use pattern::lists::PushNew;
+use kernel::lists::PushNew;
 
 /// Whether an edge retries calls. Deliveries of a broker are none.
 pub fn is_retried(edge: &Subject) -> bool {

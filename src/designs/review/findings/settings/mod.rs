@@ -9,13 +9,13 @@ mod calls;
 #[cfg(test)]
 mod tests;
 
+use kernel::lists::distinct;
 use kernel::prose::{self, list_at_most};
 use language::assumptions::{Aspect, Aspects};
 use language::decisions::FindingId;
 use language::editor::assumptions;
 use language::keys::key_name;
 use language::model::{Block, BlockId, Edge, Kind, Model};
-use pattern::lists::distinct;
 
 use super::cause::{Cause, CellSymptom};
 use super::{Basis, Harm, Weakness, identity};

@@ -18,6 +18,7 @@ mod tests;
 use crate::session::Session;
 use crate::stage::hold::Hold;
 use kernel::ids::NodeId;
+use kernel::lists::distinct;
 use pattern::declare::Info;
 use pattern::labels::Labels;
 use run::frame::{Frame, main_side};
@@ -186,13 +187,7 @@ impl Picture {
 
     /// The roles that are drawn as node groups.
     pub fn grouped_roles(&self) -> Vec<u8> {
-        let mut roles: Vec<u8> = Vec::new();
-        for node_group in &self.rest.node_groups {
-            if !roles.contains(&node_group.role) {
-                roles.push(node_group.role);
-            }
-        }
-        roles
+        distinct(self.rest.node_groups.iter().map(|group| group.role))
     }
 
     /// The nodes that are drawn individually; empty if there are no node groups.

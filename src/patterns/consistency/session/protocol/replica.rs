@@ -2,7 +2,7 @@
 //! reads from what it has replayed. For sticky sessions it also forwards writes to the primary.
 
 use super::*;
-use pattern::lists::PushNew;
+use kernel::lists::PushNew;
 
 states! {
     pub enum State {

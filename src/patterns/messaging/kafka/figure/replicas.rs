@@ -7,6 +7,7 @@ use super::losses::{Acknowledged, Losses};
 use super::*;
 use crate::kafka::properties::{Leadership, believes_it_leads, leadership, oldest_unacknowledged};
 use crate::kafka::view::names;
+use kernel::lists::PushNew;
 use pattern::figure::grid::{Cell, Column, Grid, Row};
 
 /// The key of the column of epochs.
@@ -206,9 +207,7 @@ impl Replicas {
 
 /// Appends a new item. A full list forgets its oldest item, or the second oldest if the oldest is evidence of a loss.
 fn remember<T: PartialEq>(list: &mut Vec<T>, item: T, is_evidence: impl Fn(&T) -> bool) {
-    if !list.contains(&item) {
-        list.push(item);
-    }
+    list.push_new(item);
     if list.len() > REMEMBERED {
         let index = if is_evidence(&list[0]) { 1 } else { 0 };
         kernel::order::remove(list, index);

@@ -2,7 +2,7 @@
 //! after the previous one, so no shard can skip an epoch. Clients' requests do not pass through it.
 
 use super::*;
-use pattern::lists::PushNew;
+use kernel::lists::PushNew;
 
 states! {
     pub enum State {

@@ -6,8 +6,8 @@
 use super::execution::{Execution, Progress};
 use super::table::INITIAL;
 use super::*;
+use kernel::lists::PushNew;
 use pattern::clients::{Sighting, witness};
-use pattern::lists::PushNew;
 
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Database {

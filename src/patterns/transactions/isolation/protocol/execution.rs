@@ -5,7 +5,7 @@
 
 use super::database::Wait;
 use super::*;
-use pattern::lists::PushNew;
+use kernel::lists::PushNew;
 
 /// A statement that has begun.
 #[derive(Clone, Debug, Hash)]

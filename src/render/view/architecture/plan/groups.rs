@@ -8,6 +8,7 @@
 //! An arrow from `orders +4` reads as a call by `orders`, so a group has such a title only if that is true of every arrow.
 
 use kernel::ids::NodeId;
+use kernel::lists::distinct;
 use kernel::order::by_key;
 use pattern::architecture::{Architecture, Kind};
 
@@ -79,12 +80,7 @@ impl<'a> Groups<'a> {
             all: Vec::new(),
         };
         for (index, block) in blocks.iter().enumerate() {
-            let mut home = Vec::new();
-            for region in block.ids().map(|it| groups.regions[it.index()]) {
-                if !home.contains(&region) {
-                    home.push(region);
-                }
-            }
+            let home = distinct(block.ids().map(|it| groups.regions[it.index()]));
             groups.homes.push(home);
             groups.push(vec![index], Naming::Owner(index));
         }

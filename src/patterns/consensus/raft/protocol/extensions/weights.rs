@@ -8,7 +8,7 @@
 use crate::raft::protocol::leader::Leader;
 use crate::raft::{Context, MAX_SERVERS, Raft, SERVER};
 use common::quorum::NodeSet;
-use pattern::lists::PushNew;
+use kernel::lists::PushNew;
 use pattern::prelude::*;
 
 impl Raft {

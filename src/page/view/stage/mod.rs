@@ -23,7 +23,6 @@ use crate::view::controls::side_id;
 use crate::view::props::Page;
 use compare::Side;
 use page_core::command::Command;
-use page_core::pane::Pane;
 use view::geometry::point;
 use view::stage::verdict::Verdict;
 use view::stage::zoom::Zoom;
@@ -63,13 +62,14 @@ impl Page<'_> {
         let is_design = pane.stage().is_design();
         let id = |name: &'static str| side_id(name, is_second);
 
+        let stroke = pane.picture.stroke();
         let [below, above] = if is_design {
             [around.diagram, html! {}]
         } else {
             let offers_healing = !self.model.is_watched();
             [
                 cluster::cluster(pane, self.marked(side), &around.verdicts, offers_healing),
-                stroke(pane),
+                html! { if let Some(d) = stroke.clone() { <path class="stroke" {d} /> } },
             ]
         };
 
@@ -91,7 +91,7 @@ impl Page<'_> {
         let class = classes!(
             "stage",
             pane.picture.is_cutting().then_some("cutting"),
-            pane.picture.stroke().map(|_| "stroked"),
+            stroke.map(|_| "stroked"),
             (zoom != Zoom::FIT).then_some("near"),
             pane.gestures.is_ready().then_some("ready"),
             pane.gestures.is_pushing().then_some("pushing"),
@@ -137,9 +137,4 @@ impl Page<'_> {
             </section>
         }
     }
-}
-
-/// The stroke that is being drawn.
-fn stroke(pane: &Pane) -> Html {
-    html! { if let Some(d) = pane.picture.stroke() { <path class="stroke" {d} /> } }
 }

@@ -172,9 +172,10 @@ impl Harms {
             _ => (format!("{} {verb}", prose::plural(noun)), noun.clone()),
         };
         let value = found.count.into();
+        let at_least = if found.is_partial { "at least " } else { "" };
         let clause = match verb.strip_prefix("with ") {
-            Some(flaw) => format!("{} {flaw}", counted(value, &subject, "has", "have")),
-            None => format!("{} {verb}", counted(value, &subject, "is", "are")),
+            Some(flaw) => format!("{at_least}{} {flaw}", counted(value, &subject, "has", "have")),
+            None => format!("{at_least}{} {verb}", counted(value, &subject, "is", "are")),
         };
         self.add(Metric::Harmed(*harm), gravity, value, &heading, clause);
     }

@@ -42,7 +42,9 @@ impl Model {
         let mut changed =
             self.sync_presentation() | self.pause_after_request() | self.follow_view();
         self.fit_timelines();
-        if !self.playback.is_playing() {
+        // While the cursor moves, animation frames draw and narrate in their own time.
+        let is_paced = is_frame && (self.playback.is_playing() || self.is_on_long_seek());
+        if !is_paced && !self.playback.is_playing() {
             self.panes.active_mut().catch_up();
         }
 
@@ -60,9 +62,9 @@ impl Model {
         // The review hands the panes their chains, which the captions show.
         changed |= self.reviewer.is_some_and(|reviewer| (reviewer.follow)(self));
         changed |= self.match_chart_scales();
-        // Captions quote the responses. Animation frames narrate in their own time, and must not read them again.
+        // Captions quote the responses.
         self.panes.iter_mut().for_each(Pane::follow_requests);
-        if !(is_frame && self.playback.is_playing()) {
+        if !is_paced {
             changed |= self.narrate();
         }
         // Only the script of the captions tells the user's faults from those of the story.

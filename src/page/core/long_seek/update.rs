@@ -1,6 +1,5 @@
-//! Moves the cursor to a time whose state takes long to compute. Each frame computes a portion, so
-//! the page stays responsive. It shows the state that has been reached, names the goal, and lets
-//! the user stop.
+//! Moves the cursor to a time whose state takes long to compute. Each frame either computes portions or shows the state
+//! that has been reached, so the page stays responsive. A notice names the goal, and lets the user stop.
 
 use crate::command::Command;
 use crate::model::Model;
@@ -46,6 +45,11 @@ impl Model {
             self.arrived();
         }
         seeking
+    }
+
+    /// Whether the cursor of a paused run is on its way to a distant time.
+    pub fn is_on_long_seek(&self) -> bool {
+        !self.playback.is_playing() && self.panes.active().session.goal().is_some()
     }
 
     /// Stops moving to the goal.

@@ -16,6 +16,9 @@ const FRAME_MS: f64 = 30.0;
 /// The same interval per node. It only exceeds [`FRAME_MS`] in clusters of thousands of nodes.
 const FRAME_OF_NODE_MS: f64 = 0.01;
 
+/// The same interval on the way to a distant time, where drawing a state costs more than computing the next ones.
+const PROGRESS_MS: f64 = 250.0;
+
 /// The minimum wall time between two renderings, if nothing but the run has changed. What happens after
 /// a longer break is visible at once.
 const RENDER_MS: f64 = 100.0;
@@ -25,8 +28,8 @@ impl Model {
     /// last one; true if it has.
     pub fn make_due_frame(&mut self, stamp_ms: f64) -> bool {
         let nodes = self.panes.active().session.frame().nodes.len();
-        let due =
-            stamp_ms - self.playback.framed_ms >= FRAME_MS.max(nodes as f64 * FRAME_OF_NODE_MS);
+        let least = if self.is_on_long_seek() { PROGRESS_MS } else { FRAME_MS };
+        let due = stamp_ms - self.playback.framed_ms >= least.max(nodes as f64 * FRAME_OF_NODE_MS);
         if due && self.panes.active_mut().session.refresh() {
             self.playback.framed_ms = stamp_ms;
         }
@@ -55,7 +58,10 @@ impl Model {
             self.advance(stamp_ms);
         }
         let due = self.make_due_frame(stamp_ms);
-        let arrived = self.continue_seek(stamp_ms);
+        // Computing a portion and drawing the progress together would make a long task.
+        let shows_progress =
+            self.is_on_long_seek() && !Rc::ptr_eq(&before, self.panes.active().session.frame());
+        let arrived = !shows_progress && self.continue_seek(stamp_ms);
         let found = self.continue_until() | self.draw_slides() | self.draw_thumbnails();
         let found = found | self.compare_with_before() | self.compute_future();
         let found = found | self.continue_to_transition();
@@ -89,7 +95,8 @@ impl Model {
                 changed = true;
             }
         }
-        if !self.playback.playing && self.events.is_busy() {
+        // On a long seek, the table of events waits for the arrival.
+        if !self.playback.playing && !self.is_on_long_seek() && self.events.is_busy() {
             self.take_snapshot();
             changed = true;
         }

@@ -47,10 +47,12 @@ impl Session {
         self.goal = None;
     }
 
-    /// Computes the next portion on the way to the goal.
+    /// Computes the next portion on the way to the goal. Only the arrival renews the frame.
     pub fn resume(&mut self) -> Result<(), String> {
         let arrived = self.advance_portion();
-        self.refresh();
+        if self.goal.is_none() {
+            self.refresh();
+        }
         arrived
     }
 

@@ -2,10 +2,12 @@
 
 use crate::command::Command;
 use crate::effect::Effect;
+use crate::model::{Browser, Model};
 use crate::startup::opening::TITLE;
-use crate::testing::{link_to, open};
+use crate::testing::{link_to, open, visit};
 use crate::update::update;
 use kernel::time::Time;
+use std::sync::atomic::{AtomicU32, Ordering};
 
 const RAFT: &str = "faultline 1\ntitle A test\npattern raft\nseed k3f9\nuntil 3s\n";
 
@@ -40,6 +42,29 @@ fn the_message_about_an_address_goes_when_it_is_corrected() {
     update(&mut model, Command::FragmentChanged("#fencing".into()));
     assert_eq!(model.panes.active().session.info().id, "fencing");
     assert_eq!(*model.notices, []);
+}
+
+#[test]
+fn a_frame_on_the_way_to_a_late_time_either_computes_or_shows_the_progress() {
+    static CLOCK: AtomicU32 = AtomicU32::new(0);
+    // Each frame has time for one portion.
+    let clock = || CLOCK.fetch_add(4, Ordering::Relaxed).into();
+    let sources = visit(&format!("{}&t=600s", link_to(RAFT)));
+    let mut model = Model::open(&sources, Browser { clock, ..Browser::still() });
+    model.finish_opening();
+    let (mut stamp_ms, mut shown) = (0.0, 0);
+    while model.is_seeking() {
+        let session = &model.panes.active().session;
+        let (now, drawn) = (session.now(), session.frame().now);
+        stamp_ms += 100.0;
+        update(&mut model, Command::Frame(stamp_ms));
+        let session = &model.panes.active().session;
+        let is_shown = session.frame().now != drawn;
+        assert!(is_shown == (session.now() == now) || session.goal().is_none(), "at {now}");
+        shown += u32::from(is_shown);
+    }
+    assert!(shown > 2);
+    assert_eq!(model.panes.active().session.frame().now, Time(600_000_000));
 }
 
 #[test]

@@ -219,9 +219,10 @@ impl MemoView for Grip {
             (false, true) => "focus marked",
             (false, false) => "focus",
         };
+        let recedes = self.is_bystander && !self.is_selected && !self.is_marked;
 
         html! {
-            <g class={classes!(class, self.is_dragged.then_some("dragged"), self.is_bystander.then_some("bystander"))}
+            <g class={classes!(class, self.is_dragged.then_some("dragged"), recedes.then_some("bystander"))}
                 role="button" tabindex="0" aria-haspopup="dialog"
                 transform={format!("translate({})", item.at)}
                 data-id={node.map(|node| node.id.0.to_string())} data-node={node.map(|node| node.name.to_string())}

@@ -41,7 +41,7 @@ fn show_service(service: &Service, view: &mut NodeView) {
         [pool] => common::facts::pool(view, pool),
         pools => {
             let full = pools.iter().filter(|pool| pool.is_exhausted()).count();
-            common::fact!(view, "{full} of {} pools full", pools.len());
+            common::fact!(view, "{full}/{} pools full", pools.len());
         }
     }
     if let Some(breaker) = &service.breaker {

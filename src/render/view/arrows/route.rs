@@ -106,7 +106,7 @@ fn cost(line: &[Point], stage: Rect, obstacles: &[Rect], lines: &[Vec<Point>]) -
     for step in 1..STEPS {
         let at = along(line, f64::from(step) / f64::from(STEPS));
         let is_near = |leg: &[Point]| nearest_on(leg[0], leg[1], at).distance(at) < SPACING;
-        if !stage.contains(at) || obstacles.iter().any(|area| area.contains(at)) {
+        if !stage.contains(at) || obstacles.iter().any(|area| area.meets(before, at)) {
             cost += BLOCKED_COST * before.distance(at);
         }
         if lines.iter().any(|other| other.windows(2).any(is_near)) {
@@ -115,4 +115,19 @@ fn cost(line: &[Point], stage: Rect, obstacles: &[Rect], lines: &[Vec<Point>]) -
         before = at;
     }
     cost
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::geometry::point;
+
+    #[test]
+    fn a_long_line_pays_for_the_corner_of_a_card() {
+        let stage = Rect::spanned(point(0.0, 0.0), point(500.0, 500.0));
+        let line = [point(0.0, 0.0), point(400.0, 400.0)];
+        let beside = |top| [Rect::spanned(point(100.0, top), point(212.0, 300.0))];
+        assert!(cost(&line, stage, &beside(208.0), &[]) > BENT_COST);
+        assert_eq!(cost(&line, stage, &beside(216.0), &[]), 0.0);
+    }
 }

@@ -326,10 +326,16 @@ fn contains(line: &Line, labels: &Labels, wanted: &str) -> bool {
     has(&line.text) || has(&line.place)
 }
 
-/// A line with the labels of nodes instead of their names.
+/// A line with the labels of nodes instead of their names. It is cut if it is too long to read, as that of an action on
+/// thousands of nodes is, because a browser would take long to lay it out.
 pub fn labelled(line: &Line, labels: &Labels) -> Line {
-    let (place, text) = (labels.substitute(&line.place), labels.substitute(&line.text));
-    Line { place, text, ..line.clone() }
+    const LETTERS_MAX: usize = 2_000;
+
+    let mut line = labels.line(line);
+    if let Some((end, _)) = line.text.char_indices().nth(LETTERS_MAX) {
+        line.text.replace_range(end.., "…");
+    }
+    line
 }
 
 #[cfg(test)]
@@ -341,6 +347,13 @@ mod tests {
 
     const ELECTION: &str = "faultline 1\npattern raft\nseed k3f9\n\
                             at 1s crash n0\nat 1.5s restart n0\nuntil 3s\n";
+
+    #[test]
+    fn a_line_that_is_too_long_to_read_is_cut() {
+        let mut sim = run_to_end(ELECTION);
+        let line = Line { text: "é".repeat(9_000), ..sim.lines(0..1).remove(0) };
+        assert_eq!(labelled(&line, sim.labels()).text, "é".repeat(2_000) + "…");
+    }
 
     fn rows(sim: &dyn Sim, filter: Filter) -> Vec<u32> {
         let mut rows = EventRows::of(filter);

@@ -171,8 +171,12 @@ impl<'a> Narrator<'a> {
 
     fn partition(&self, at: Time, sides: &[Vec<NodeId>]) -> String {
         if sides.len() != 2 && !self.sides.is_clear(at, sides) {
+            let text = format!("the network splits into {}", prose::count(sides.len(), "group"));
+            if sides.len() > LISTED_MAX {
+                return text;
+            }
             let lists: Vec<String> = sides.iter().map(|side| self.list(side)).collect();
-            return format!("the network splits into {} groups: {}", sides.len(), lists.join("; "));
+            return format!("{text}: {}", lists.join("; "));
         }
 
         let names = self.terms(&self.sides.cut_off(at, sides));
@@ -368,6 +372,7 @@ mod tests {
              partition n0 | c0 => c0 is cut off from n0
              partition n0 | n1 n2 | n3 => n0 and n3 are cut off from n1 and n2, in 2 separate groups
              partition n0 | n1 n2 | n3 n4 => the network splits into 3 groups: n0; n1 and n2; n3 and n4
+             partition n0 | n1 | n2 | n3 | n4 | n5 => the network splits into 6 groups
              cut n0>n1 => the link from n0 to n1 is cut
              cut n0-n1 n0-n2 => the links connecting n0 to n1 and n2 are cut
              cut n0-n1 n2>n3 => the links between n0 and n1 and from n2 to n3 are cut

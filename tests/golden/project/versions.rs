@@ -22,7 +22,7 @@ fn pinned(tool: &str) -> String {
 }
 
 /// Each released engine, and the first version of the program that has it. Rows are only ever added.
-const ENGINES: [(u32, [u32; 3]); 7] = [
+const ENGINES: [(u32, [u32; 3]); 8] = [
     (2, [0, 1, 0]),
     (3, [0, 2, 0]),
     (4, [0, 3, 0]),
@@ -30,6 +30,7 @@ const ENGINES: [(u32, [u32; 3]); 7] = [
     (6, [0, 5, 0]),
     (7, [0, 6, 0]),
     (8, [0, 7, 0]),
+    (9, [0, 8, 0]),
 ];
 
 #[test]
